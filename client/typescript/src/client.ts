@@ -1,4 +1,5 @@
 import { Documents } from "./documents.js";
+import type { PayloadCodec } from "./encryption.js";
 import * as environment from "./environment.js";
 import { checkOptions } from "./options.js";
 import { Runs } from "./runs.js";
@@ -22,6 +23,8 @@ export interface ClientOptions {
   tokenFile?: string;
   /** Limits a call with all its retries. The default is 30 seconds. */
   timeout?: Duration;
+  /** Encrypts all values. The default is AES-GCM if CAXTON_ENCRYPTION_KEY_FILE is set. */
+  payloadCodec?: PayloadCodec;
 }
 
 /** Connects on first use. An idle client does not keep the process alive. */
@@ -32,12 +35,27 @@ export class Client {
   readonly #tls?: Tls | false;
   readonly #token?: TokenSettings;
   readonly #timeout: number;
+  readonly #codec?: PayloadCodec;
   #addresses?: string[];
   #fleet?: string;
   #transport?: Transport;
 
   constructor(options: ClientOptions = {}) {
-    checkOptions(options, ["addresses", "fleet", "tls", "token", "tokenFile", "timeout"]);
+    checkOptions(options, [
+      "addresses",
+      "fleet",
+      "tls",
+      "token",
+      "tokenFile",
+      "timeout",
+      "payloadCodec",
+    ]);
+    const codec = (this.#codec = options.payloadCodec);
+    if (
+      codec !== undefined &&
+      (typeof codec?.encode !== "function" || typeof codec.decode !== "function")
+    )
+      throw new TypeError("payloadCodec must have encode and decode methods, like AesGcmCodec");
     if (options.tls) secureContext(options.tls);
     if (options.addresses !== undefined)
       this.#addresses = parseAddresses(String(options.addresses));
@@ -60,13 +78,16 @@ export class Client {
     if (!this.#transport) {
       this.#addresses = this.addresses;
       this.#fleet = this.fleet;
-      this.#transport = new Transport({
-        addresses: this.#addresses,
-        fleet: this.#fleet,
-        tls: this.#tls === false ? undefined : environment.tls(this.#tls),
-        token: this.#token ?? environment.token(),
-        timeout: this.#timeout,
-      });
+      this.#transport = new Transport(
+        {
+          addresses: this.#addresses,
+          fleet: this.#fleet,
+          tls: this.#tls === false ? undefined : environment.tls(this.#tls),
+          token: this.#token ?? environment.token(),
+          timeout: this.#timeout,
+        },
+        this.#codec ?? environment.payloadCodec(),
+      );
     }
     return this.#transport;
   }

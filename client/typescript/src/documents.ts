@@ -110,7 +110,7 @@ export class Documents {
     while (unread.length > 0) {
       const request = { keys: unread.splice(0, KEYS_PER_CALL) };
       const response = await this.#client.transport.call("GetDocuments", request);
-      for (const stored of response.documents) found.set(stored.key, new StoredDocument(stored));
+      for (const stored of response.documents) found.set(stored.key, this.#read(stored));
       unread.unshift(...response.unreadKeys);
     }
     return found;
@@ -118,7 +118,12 @@ export class Documents {
 
   /** Yields the documents that have the prefix, in key order. */
   async *scan(prefix = "", options: ScanOptions = {}): AsyncGenerator<StoredDocument> {
-    for await (const stored of this.#list(prefix, options, false)) yield new StoredDocument(stored);
+    for await (const stored of this.#list(prefix, options, false)) yield this.#read(stored);
+  }
+
+  #read(stored: pb.Document): StoredDocument {
+    this.#client.transport.envelopes.require(stored.value);
+    return new StoredDocument(stored);
   }
 
   /** Yields the keys that `scan` would find, without reading their values. */

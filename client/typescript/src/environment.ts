@@ -3,6 +3,7 @@
 
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
+import { AesGcmCodec } from "./encryption.js";
 import { asError } from "./failures.js";
 import { secureContext, type Tls } from "./tls.js";
 import { parseAddresses } from "./transport/addresses.js";
@@ -33,6 +34,10 @@ export function token(): TokenSettings | undefined {
     read("CAXTON_TOKEN", tokenSettings) ??
     read("CAXTON_TOKEN_FILE", (file) => tokenSettings(undefined, file))
   );
+}
+
+export function payloadCodec(): AesGcmCodec | undefined {
+  return read("CAXTON_ENCRYPTION_KEY_FILE", (file) => AesGcmCodec.fromFile(file));
 }
 
 export function allowsPlaintextToken(): boolean {

@@ -143,5 +143,13 @@ export class RetryAfter extends NamedError {
   }
 }
 
+/** This client cannot decrypt a value. A worker releases the run without using an attempt. */
+export class UnreadablePayload extends RetryAfter {
+  constructor(problem: string) {
+    const advice = "Check CAXTON_ENCRYPTION_KEY_FILE or the client's payload codec";
+    super("2s", `cannot decrypt a value: ${problem}. ${advice}`, { charged: false });
+  }
+}
+
 /** Unwinds a handler that leaves its worker or whose attempt has ended. Rethrow it if caught. */
 export class HandlerExit extends NamedError {}

@@ -186,8 +186,16 @@ export class Handle<Out = unknown> {
       question = found;
     }
     if (typeof answer === "boolean") answer = answer ? "yes" : "no";
-    const permitsSha256 =
+    let permitsSha256 =
       question.permits && createHash("sha256").update(question.permits).digest("hex");
+    const { envelopes } = this.#transport;
+    envelopes.require(question.text);
+    if (!question.choices.length) answer = envelopes.sealText(answer, question.id);
+    if (question.permits && envelopes.codec) {
+      // The cluster's hash is that of the envelope.
+      const read = await this.#transport.call("GetQuestion", { questionId: question.id });
+      if (read.question.asked.permits === question.permits) ({ permitsSha256 } = read.question);
+    }
     await this.#transport.call("AnswerQuestion", {
       ...options,
       questionId: question.id,
@@ -230,7 +238,11 @@ export class Handle<Out = unknown> {
   /** @internal */
   outcome(task: pb.Task): Out | Promise<Out> {
     if (task.state === pb.TaskState.COMPLETED)
-      return decode(task.result, this.#returns, `the result of run ${this.id}`);
+      return decode(
+        this.#transport.envelopes.open(task.result),
+        this.#returns,
+        `the result of run ${this.id}`,
+      );
     if (task.state === pb.TaskState.CANCELLED) throw new RunCancelled(task.id);
     const last = task.failures.at(-1);
     throw new RunFailed(task.id, last ? last.message || last.cause : "");

@@ -12,6 +12,7 @@ export type { Schema } from "./codec.js";
 export { currentRunId } from "./current-run.js";
 export { DocumentBatch } from "./document-batch.js";
 export type { Documents, ScanOptions, StoredDocument, WriteOptions } from "./documents.js";
+export { AesGcmCodec, type PayloadCodec } from "./encryption.js";
 export type { EffectCall, StepCall } from "./engine/effect-call.js";
 export type { EffectOptions } from "./engine/effects.js";
 export type { StepOptions } from "./engine/tries.js";

@@ -82,7 +82,7 @@ export class Worker {
     };
     const thread = new Thread(script, { workerData, execArgv: [] }).on("error", this.#fail);
     // Closing the worker's own connection ends the calls that an outage holds up.
-    const own = new Transport(workerData);
+    const own = new Transport(workerData, transport.envelopes.codec);
     this.#stopped = this.#drainWhenStopping(thread, own, grace);
     try {
       await once(thread, "message");

@@ -9,6 +9,7 @@ from caxton.caps import Cap, CapUsage
 from caxton.charge import CAPS_ONLY, Charge
 from caxton.client import Client
 from caxton.documents import Document, DocumentBatch
+from caxton.encryption import AesGcmCodec, PayloadCodec
 from caxton.errors import (
     AlreadyExists,
     CaxtonError,
@@ -36,6 +37,7 @@ from caxton.errors import (
     TaskFinished,
     Unauthenticated,
     Unavailable,
+    UnreadablePayload,
     WaitCancelled,
 )
 from caxton.function import Function
@@ -62,6 +64,7 @@ from caxton.worker import Worker
 
 __all__ = [
     "CAPS_ONLY",
+    "AesGcmCodec",
     "AlreadyExists",
     "Answer",
     "App",
@@ -97,6 +100,7 @@ __all__ = [
     "OperationFailed",
     "OutcomeUnknown",
     "Output",
+    "PayloadCodec",
     "PayloadError",
     "Pending",
     "PermissionDenied",
@@ -123,6 +127,7 @@ __all__ = [
     "Turn",
     "Unauthenticated",
     "Unavailable",
+    "UnreadablePayload",
     "WaitCancelled",
     "Worker",
     "current_run",

@@ -12,6 +12,7 @@ from typing import TypeVar
 
 from caxton._transport.addresses import parse_addresses
 from caxton._transport.token import Token, redact
+from caxton.encryption import AesGcmCodec
 from caxton.tls import Tls
 
 TLS_VARIABLES = ("CAXTON_TLS", "CAXTON_TLS_CA", "CAXTON_TLS_CERTIFICATE", "CAXTON_TLS_KEY")
@@ -34,6 +35,10 @@ def token() -> Token | None:
         raise ValueError("CAXTON_TOKEN and CAXTON_TOKEN_FILE are both set; unset one of them")
     fixed = _read("CAXTON_TOKEN", lambda secret: Token(secret, None))
     return fixed or _read("CAXTON_TOKEN_FILE", lambda file: Token(None, file))
+
+
+def payload_codec() -> AesGcmCodec | None:
+    return _read("CAXTON_ENCRYPTION_KEY_FILE", AesGcmCodec.from_file)
 
 
 def allows_plaintext_token() -> bool:

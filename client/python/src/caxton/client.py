@@ -7,6 +7,7 @@ from typing import Any, Literal
 
 from caxton import _codec, _environment
 from caxton._engine.pauses import within_quota
+from caxton._envelopes import Envelopes
 from caxton._protocol import Message
 from caxton._runtime import blocking, io_loop
 from caxton._time import Duration, seconds
@@ -15,6 +16,7 @@ from caxton._transport.token import Token
 from caxton._transport.transport import Transport
 from caxton.budgets import Budgets
 from caxton.documents import Documents
+from caxton.encryption import PayloadCodec
 from caxton.errors import AlreadyExists
 from caxton.runs import Runs
 from caxton.schedules import Schedules
@@ -32,6 +34,9 @@ class Client:
     `token` or `token_file` authenticates the client. They default to CAXTON_TOKEN and
     CAXTON_TOKEN_FILE, and need `tls` unless the addresses are loopback addresses. `tls` defaults
     to CAXTON_TLS_CA and the other TLS variables, which `tls=False` ignores.
+
+    `payload_codec` encrypts all values. It defaults to AES-GCM if CAXTON_ENCRYPTION_KEY_FILE is
+    set.
     """
 
     def __init__(
@@ -45,6 +50,7 @@ class Client:
         store: ObjectStore | str | os.PathLike[str] | None = None,
         store_above: int = 65_536,
         timeout: Duration = 30,
+        payload_codec: PayloadCodec | None = None,
     ) -> None:
         self._addresses = None if addresses is None else parse_addresses(addresses)
         self._fleet = fleet
@@ -53,7 +59,12 @@ class Client:
         self._token = Token(token, token_file) if has_token else None
         self._plaintext_token = has_token and _environment.allows_plaintext_token()
         self._timeout = seconds(timeout)
-        self._references = References(store, store_above)
+        if payload_codec is not None and not all(
+            hasattr(payload_codec, name) for name in ("encode", "decode")
+        ):
+            raise TypeError("payload_codec must have encode and decode methods, like AesGcmCodec")
+        self._envelopes = Envelopes(lambda: payload_codec or _environment.payload_codec())
+        self._references = References(store, store_above, self._envelopes)
         self._transports: dict[object, Transport] = {}
 
     @property
@@ -109,7 +120,9 @@ class Client:
             if self._token:
                 self._plaintext_token |= _environment.allows_plaintext_token()
                 self._token.may_leave_host = bool(tls) or self._plaintext_token
-            transport = Transport(self._addresses, self._fleet, tls, self._token, self._timeout)
+            transport = Transport(
+                self._addresses, self._fleet, tls, self._token, self._timeout, self._envelopes
+            )
             self._transports.setdefault(loop, transport)
             weakref.finalize(self, transport.close).atexit = False
         return self._transports[loop]

@@ -201,5 +201,14 @@ class RetryAfter(Exception):
         return self.reason
 
 
+class UnreadablePayload(RetryAfter):
+    """This client cannot decrypt a value. A worker releases the run without using an attempt."""
+
+    def __init__(self, problem: str) -> None:
+        advice = "Check CAXTON_ENCRYPTION_KEY_FILE or the client's payload codec"
+        super().__init__(2, f"cannot decrypt a value: {problem}. {advice}", charged=False)
+        self.args = (problem,)
+
+
 class HandlerExit(BaseException):
     """Unwinds a handler whose run is suspended or whose attempt has ended. Do not catch it."""

@@ -180,6 +180,16 @@ class Handle(Generic[Out]):
         request = pb.AnswerQuestionRequest(question_id=question.id, answer=answer, by=by, note=note)
         if question.permits:
             request.permits_sha256 = hashlib.sha256(question.permits.encode()).hexdigest()
+        envelopes = self._client._envelopes
+        envelopes.require(question.text.encode())
+        if not question.choices:
+            request.answer = envelopes.seal_text(answer, question.id)
+        if question.permits and envelopes.codec:
+            # The cluster's hash is that of the envelope.
+            read = pb.GetQuestionRequest(question_id=question.id)
+            stored = (await self._client._transport.call("GetQuestion", read)).question
+            if stored.asked.permits == question.permits:
+                request.permits_sha256 = stored.permits_sha256
         await self._client._transport.call("AnswerQuestion", request)
 
     async def settle(self, key: str, result: Any, by: str = "") -> None:

@@ -96,6 +96,8 @@ export class Invocation {
   async run(handler: () => Promise<Buffer>): Promise<void> {
     const { root, scheduler, journal, output } = this;
     try {
+      // The lease thread, which can also receive a grant, has no codec.
+      this.grant.payload = journal.envelopes.open(this.grant.payload);
       if (this.history.runId) await this.#load();
       this.check(root);
       queueMicrotask(() => process.nextTick(() => (this.isStarting = false)));
@@ -124,6 +126,7 @@ export class Invocation {
 
   async #load(): Promise<void> {
     const [summary, entries] = await this.journal.readAll();
+    for (const entry of entries) this.journal.envelopes.requireEntry(entry);
     this.history.load(entries, summary.outcomes);
     this.scheduler.timers.load();
     if (summary.parts && !this.journal.olderCluster)

@@ -2,6 +2,7 @@ import { randomInt } from "node:crypto";
 import { LeaseLost } from "../errors.js";
 import { Latch } from "../latch.js";
 import type { Init, pb, Request, Response, RpcName } from "../protocol/index.js";
+import type { Envelopes } from "../transport/envelopes.js";
 import type { Transport } from "../transport/transport.js";
 import type { Entry, History } from "./history.js";
 import { translate } from "./older-cluster.js";
@@ -45,6 +46,10 @@ export class Journal {
   ) {
     this.olderCluster = agent.olderCluster;
     this.held.set();
+  }
+
+  get envelopes(): Envelopes {
+    return this.agent.transport.envelopes;
   }
 
   /** With `isResult`, the item is worth recording even if the lease has ended. */

@@ -88,6 +88,11 @@ export class Scheduler {
 
   /** Gives the operation its place. A step or effect reports itself when it is ready. */
   settle(operation: Operation, entry: Entry): void {
+    try {
+      this.journal.envelopes.requireEntry(entry);
+    } catch (error) {
+      return this.fail(asError(error));
+    }
     // A question may be about to be asked again with other terms.
     if (operation.kind === pb.EntryKind.QUESTION && this.exchange.isQueued(entry.key)) return;
     if (operation.scope.closed) return void this.unread(operation);

@@ -2,7 +2,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { HandlerExit } from "../errors.js";
 import { Latch } from "../latch.js";
-import { pb } from "../protocol/index.js";
+import { EMPTY, pb } from "../protocol/index.js";
 import type { Context } from "../trace.js";
 import { calls } from "./contention.js";
 import type { Entry, History } from "./history.js";
@@ -131,6 +131,7 @@ export class Operation implements Ticket {
     lagMillis: 0,
     insertedAt: 0,
     argumentsDigest: 0,
+    encryptedDigest: EMPTY,
     afterThreads: false,
     site: 0,
     siteIsComplete: false,

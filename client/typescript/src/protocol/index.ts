@@ -60,6 +60,10 @@ export class MessageType<T> {
     this.#type = prepare(root.lookupType(name));
   }
 
+  get schema(): protobuf.Type {
+    return this.#type;
+  }
+
   has(field: string): boolean {
     return field in this.#type.fields;
   }

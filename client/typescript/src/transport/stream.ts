@@ -3,7 +3,9 @@ import { Latch } from "../latch.js";
 import type { Method, Request, Response, RpcName } from "../protocol/index.js";
 import type { Channel } from "./channel.js";
 import type { Call } from "./connection.js";
+import type { Envelopes } from "./envelopes.js";
 import type { LeaderFinder } from "./leader.js";
+import { opened } from "./payload-fields.js";
 import { hasReason, NO_LEADER } from "./status.js";
 
 const BACKLOG_MAX = 16;
@@ -19,6 +21,7 @@ export class Stream<N extends RpcName> {
     leader: LeaderFinder,
     channel: Channel,
     private readonly rpc: Method<N>,
+    private readonly envelopes: Envelopes,
   ) {
     this.#call = channel.open(rpc.path, {
       onMessage: (data) => {
@@ -47,7 +50,7 @@ export class Stream<N extends RpcName> {
       while (this.#messages.length || !this.#ended.done) {
         const data = this.#messages.shift();
         if (data) {
-          yield this.rpc.response.decode(data);
+          yield opened(this.envelopes, this.rpc.response, data);
         } else {
           this.#arrived = new Latch();
           this.#call.stream.resume();

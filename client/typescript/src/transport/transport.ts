@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import type { PayloadCodec } from "../encryption.js";
 import { CaxtonError, OutcomeUnknown, Unavailable } from "../errors.js";
 import { asError } from "../failures.js";
 import { Latch } from "../latch.js";
@@ -16,7 +17,9 @@ import { now } from "../time.js";
 import type { Tls } from "../tls.js";
 import { Batcher } from "./batcher.js";
 import type { ChosenCluster } from "./cluster-guard.js";
+import { Envelopes } from "./envelopes.js";
 import { LeaderFinder } from "./leader.js";
+import { opened, sealed } from "./payload-fields.js";
 import { Session } from "./session.js";
 import { CONCLUSIVE, errorFor, hasReason, NO_LEADER, RETRIED } from "./status.js";
 import { Stream } from "./stream.js";
@@ -38,6 +41,7 @@ export interface Settings {
 /** Sends calls to the leader and retries them until they have an outcome. */
 export class Transport {
   readonly leader: LeaderFinder;
+  readonly envelopes: Envelopes;
   readonly submissions = new Batcher((tasks: Init<pb.NewTask>[]) =>
     this.call("SubmitTasks", { tasks }),
   );
@@ -51,7 +55,8 @@ export class Transport {
   #session?: Session;
   #opening?: Promise<void>;
 
-  constructor(settings: Settings) {
+  constructor(settings: Settings, codec?: PayloadCodec) {
+    this.envelopes = new Envelopes(codec);
     const token =
       settings.token && new Token(settings.token, Boolean(settings.tls) || allowsPlaintextToken());
     const objection = settings.addresses.map((address) => token?.objection(address)).find(Boolean);
@@ -117,6 +122,7 @@ export class Transport {
       this.leader,
       await this.leader.find(now() + this.settings.timeout),
       method(name),
+      this.envelopes,
     );
   }
 
@@ -143,7 +149,7 @@ export class Transport {
     wait: number,
     deadline: number,
   ): Promise<Response<N>> {
-    const data = serialize(rpc, request);
+    const data = serialize(rpc, request, this.envelopes);
     let unknown = false;
     for (let tries = 0; ; tries++) {
       let channel;
@@ -152,7 +158,8 @@ export class Transport {
         channel = this.leader.current() ?? (await this.leader.find(deadline));
         const timeout = Math.min(wait + (TRY_MILLIS << Math.min(tries, 4)), deadline - now());
         // Every other retry has its own stream, in case the shared one is the problem.
-        return rpc.response.decode(await channel.unary(rpc.path, data, timeout, tries % 2 === 0));
+        const response = await channel.unary(rpc.path, data, timeout, tries % 2 === 0);
+        return opened(this.envelopes, rpc.response, response);
       } catch (error) {
         if (!(error instanceof CaxtonError)) throw error;
         unknown ||= rpc.request.has("call") && error.mayHaveTakenEffect;
@@ -169,13 +176,18 @@ export class Transport {
   }
 }
 
-function serialize<N extends RpcName>(rpc: Method<N>, request: Request<N>): Uint8Array {
+function serialize<N extends RpcName>(
+  rpc: Method<N>,
+  request: Request<N>,
+  envelopes: Envelopes,
+): Uint8Array {
   let data;
   try {
     data = rpc.request.encode(request);
   } catch (error) {
     throw errorFor("INVALID_ARGUMENT", `an argument has the wrong type: ${asError(error).message}`);
   }
+  data = sealed(envelopes, rpc.request, data);
   if (data.length <= REQUEST_BYTES_MAX) return data;
   throw errorFor(
     "INVALID_ARGUMENT",

@@ -7,6 +7,7 @@ import {
   QuotaExceeded,
   RetryAfter,
   TaskFinished,
+  UnreadablePayload,
 } from "../errors.js";
 import { asError, describe, truncate, warn } from "../failures.js";
 import type { Init, pb } from "../protocol/index.js";
@@ -53,6 +54,8 @@ export async function fail(
   failuresRead?: ReadonlyMap<string, number>,
 ): Promise<void> {
   if (error instanceof QuotaExceeded) error = error.asRetry();
+  if (error instanceof UnreadablePayload)
+    warn(`run ${grant.taskId} is left to another worker: ${error.message}`);
   const retry = error instanceof RetryAfter ? error : undefined;
   if (retry?.charged === false) return release(lease, grant, retry.delay);
   const traceback = (error instanceof OperationFailed && error.traceback) || String(error.stack);

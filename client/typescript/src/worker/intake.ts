@@ -4,6 +4,7 @@ import { warn } from "../failures.js";
 import { handled } from "../latch.js";
 import { MessageType, type pb } from "../protocol/index.js";
 import { now } from "../time.js";
+import { opened } from "../transport/payload-fields.js";
 import { hasReason, isTransient } from "../transport/status.js";
 import type { Stream } from "../transport/stream.js";
 import { Attempt } from "./attempt.js";
@@ -145,7 +146,9 @@ export class Intake {
           `of ${this.served.concurrency}. Raise concurrency, or start more workers`,
       );
     }
-    for (const outcomes of resumed.map((each) => OUTCOMES.decode(each))) {
+    for (const outcomes of resumed.map((each) =>
+      opened(this.lease.transport.envelopes, OUTCOMES, each),
+    )) {
       const attempt = this.#attempts.get(outcomes.grant.taskId);
       if (attempt) attempt.pushed = outcomes;
     }

@@ -92,6 +92,8 @@ class Invocation:
 
     async def load(self) -> None:
         summary, entries = await self.journal.read_all()
+        for entry in entries:
+            self.agent.references.envelopes.require_entry(entry)
         self.history.load(entries, summary.outcomes)
         if summary.parts and not self.journal.older_cluster:
             self.output.load(await self.journal.read_parts(summary.parts))
@@ -99,6 +101,7 @@ class Invocation:
     async def around(self, handler: Callable[[], Awaitable[T]]) -> T:
         """Calls the handler. If the attempt has ended, raises the reason instead of its outcome."""
         try:
+            self.agent.references.envelopes.require(self.grant.payload)
             if self.history.run_id:
                 await self.load()
             with self.inside(self.root):

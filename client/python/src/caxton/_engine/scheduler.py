@@ -14,7 +14,7 @@ from caxton._engine.scope import Operation, Scope
 from caxton._engine.suspension import Pin
 from caxton._protocol import Message, pb
 from caxton._runtime import Promise, io_loop, post, start_io
-from caxton.errors import LeaseLost, RetryAfter
+from caxton.errors import LeaseLost, RetryAfter, UnreadablePayload
 
 LOCAL_KINDS = (pb.ENTRY_KIND_EFFECT, pb.ENTRY_KIND_STEP, pb.ENTRY_KIND_VALUE)
 _REOPENED_KINDS = (pb.ENTRY_KIND_QUESTION, pb.ENTRY_KIND_SIGNAL)
@@ -59,6 +59,10 @@ class Scheduler:
 
     def settle(self, operation: Operation, entry: Message) -> None:
         """Gives the operation its place. A step or effect reports itself when it is ready."""
+        try:
+            self._journal.agent.references.envelopes.require_entry(entry)
+        except UnreadablePayload as error:
+            return self.fail(error)
         queue = operation.scope.queue
         if operation.kind in _REOPENED_KINDS and self.exchange.is_queued(entry.key):
             return  # It may be about to be asked again with other terms, or to be unread.
@@ -76,6 +80,8 @@ class Scheduler:
             operation.data = await self._journal.agent.references.load(reference)
         except Exception as error:
             operation.data = error
+            if isinstance(error, UnreadablePayload):
+                self.fail(error)
         operation.ready = True
         self.advance(operation.scope)
 

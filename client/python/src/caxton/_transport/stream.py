@@ -4,9 +4,11 @@ from collections import deque
 from collections.abc import Callable
 from functools import partial
 
+from caxton._envelopes import Envelopes
 from caxton._protocol import Message, Method
 from caxton._runtime import Promise, io_loop, post
 from caxton._transport.channel import Channel
+from caxton._transport.payload_fields import opened
 from caxton._transport.status import NO_LEADER
 from caxton.errors import CaxtonError, OutcomeUnknown, Unavailable
 
@@ -21,7 +23,9 @@ class Stream:
         request: Message,
         more: bool,
         on_not_leader: Callable[[Channel], None],
+        envelopes: Envelopes,
     ) -> None:
+        self._envelopes = envelopes
         self._loop = io_loop()
         self._rpc = rpc
         self._on_not_leader = partial(on_not_leader, channel)
@@ -65,7 +69,8 @@ class Stream:
             self._changed = Promise()
             end = self._end
             if self._messages:
-                return self._rpc.response.FromString(self._messages.popleft())
+                response = self._rpc.response.FromString(self._messages.popleft())
+                return opened(self._envelopes, response)
             if end:
                 raise end
             if self._call.paused:

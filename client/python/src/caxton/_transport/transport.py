@@ -6,10 +6,12 @@ import time
 from collections.abc import AsyncIterator, Sequence
 from typing import Any
 
+from caxton._envelopes import Envelopes
 from caxton._protocol import Message, Method, method, pb
 from caxton._runtime import Promise, io_loop, is_blocking, on_io, post, start_io
 from caxton._transport.batcher import Batcher
 from caxton._transport.leader import LeaderFinder
+from caxton._transport.payload_fields import opened, sealed
 from caxton._transport.sessions import Sessions
 from caxton._transport.status import CONCLUSIVE, NO_LEADER, RETRIED
 from caxton._transport.stream import Stream
@@ -31,7 +33,9 @@ class Transport:
         tls: Tls | None,
         token: Token | None,
         timeout: float,
+        envelopes: Envelopes,
     ) -> None:
+        self._envelopes = envelopes
         for address in addresses:
             if token and (objection := token.objection(address)):
                 raise ValueError(objection)
@@ -82,7 +86,7 @@ class Transport:
 
         async def connect() -> Stream:
             channel = await self.leader.get(time.monotonic() + self._timeout)
-            return Stream(channel, rpc, request, more, self.leader.rejected_by)
+            return Stream(channel, rpc, request, more, self.leader.rejected_by, self._envelopes)
 
         return await on_io(connect())
 
@@ -123,6 +127,7 @@ class Transport:
 
     async def _call(self, name: str, request: Message, wait: float = 0) -> Message:
         rpc = self._prepare(name, request)
+        request = sealed(self._envelopes, request)
         deadline = time.monotonic() + self._timeout + wait
         if not rpc.has_call:
             return await self._retry(rpc, request.SerializeToString(), wait, deadline)
@@ -152,7 +157,8 @@ class Transport:
                 channel = await self.leader.get(deadline)
                 timeout = min(wait + (_TRY_SECONDS << min(tries, 4)), deadline - time.monotonic())
                 # Every other retry has its own stream, in case the shared one is the problem.
-                return await channel.unary(rpc, request, timeout, share=tries % 2 == 0)
+                response = await channel.unary(rpc, request, timeout, share=tries % 2 == 0)
+                return opened(self._envelopes, response)
             except CaxtonError as error:
                 unknown |= rpc.has_call and error.may_have_taken_effect
                 pause = min(0.005 * tries, 0.1) * random.uniform(1, 2)

@@ -20,6 +20,7 @@ from caxton.errors import (
     QuotaExceeded,
     RetryAfter,
     TaskFinished,
+    UnreadablePayload,
 )
 
 # The cluster grants less than this only when the task is about to time out.
@@ -101,6 +102,8 @@ class HeldGrant:
     async def fail(self, error: BaseException, entries: Sequence[Message] = ()) -> None:
         if isinstance(error, QuotaExceeded):
             error = error.as_retry()
+        if isinstance(error, UnreadablePayload):
+            log.error("run %s is left to another worker: %s", self._held["task_id"], error)
         if isinstance(error, RetryAfter) and not error.charged:
             return await self.release(error.delay)
         failure = pb.Failure(

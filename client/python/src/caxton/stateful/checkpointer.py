@@ -60,7 +60,10 @@ class Checkpointer:
 
     async def _write(self, data: bytes, seq: int) -> None:
         call = self._lease.call
-        stored = await self._lease.client._references.slim(data, "the state", _CHECKPOINT_BYTES_MAX)
+        data = self._lease.references.envelopes.seal(data)
+        stored = await self._lease.client._references.slim(
+            data, "the state", _CHECKPOINT_BYTES_MAX, sealed=True
+        )
         upload = (await call("BeginCheckpoint", pb.BeginCheckpointRequest())).upload_id
         content = {"size_bytes": len(data), "sha256": hashlib.sha256(data).digest()}
         if stored == data:

@@ -12,7 +12,7 @@ from caxton._log import describe, log, unwrap
 from caxton._protocol import Message, pb
 from caxton._time import millis
 from caxton._worker.lease import AgentLease
-from caxton.errors import CaxtonError, FinalFailure, QuotaExceeded, RetryAfter
+from caxton.errors import CaxtonError, FinalFailure, QuotaExceeded, RetryAfter, UnreadablePayload
 from caxton.function import Handler
 from caxton.messages.inbox import Inbox, message_id
 from caxton.messages.message import load_message
@@ -83,7 +83,7 @@ class MessageLoop:
         charged = (
             error.charged if isinstance(error, RetryAfter) else not isinstance(error, Suspended)
         )
-        if charged:
+        if charged or isinstance(error, UnreadablePayload):
             log.warning(
                 "agent %s failed to handle message %d of conversation %s",
                 self._lease.agent_id,
@@ -91,6 +91,7 @@ class MessageLoop:
                 delivered.conversation_id,
                 exc_info=error,
             )
+        if charged:
             final = isinstance(error, FinalFailure)
             if final and delivered.reply_with:
                 # If the reply is rejected, the message becomes a dead letter instead.

@@ -67,6 +67,9 @@ class Replica(Generic[S]):
             return pb.ReadEventsRequest(agent_id=self._agent_id, from_seq=self.seq + 1)
 
         async def consume(response: Message) -> None:
+            # Otherwise the cluster would suspect the event of crashing the agent.
+            wanted = (each.body for each in response.events if each.seq not in self._skipped)
+            self._client._envelopes.require(*wanted)
             for event in response.events:
                 if before:
                     await before(event.seq)
@@ -110,4 +113,4 @@ class Replica(Generic[S]):
         await read_stream(self._client, "LoadCheckpoint", rest, consume)
         if hashlib.sha256(data).digest() != checkpoint.sha256:
             raise CaxtonError("the checkpoint does not match its hash", "CHECKPOINT_DAMAGED")
-        return bytes(data)
+        return self._client._envelopes.open(bytes(data))

@@ -2,15 +2,13 @@
 
 import hashlib
 import os
-import re
 from typing import Protocol
 
+from caxton._envelopes import HEADER, REFERENCE, Envelopes
 from caxton._runtime import in_thread
 from caxton.errors import PayloadError
 from caxton.store.folder import FolderStore
 from caxton.store.s3 import S3Store
-
-_REFERENCE = re.compile(rb"caxton-ref:([0-9a-f]{64}):[0-9]{1,18}:[ -~]{0,128}")
 
 
 class ObjectStore(Protocol):
@@ -31,14 +29,20 @@ class References:
     """Moves values to and from an optional store, without blocking the event loop."""
 
     def __init__(
-        self, store: ObjectStore | str | os.PathLike[str] | None = None, above_bytes: int = 65_536
+        self,
+        store: ObjectStore | str | os.PathLike[str] | None = None,
+        above_bytes: int = 65_536,
+        envelopes: Envelopes | None = None,
     ) -> None:
         if not 256 <= above_bytes <= 65_536:
             raise ValueError(f"store_above is {above_bytes}, but must be from 256 to 65536")
         self._store = _open(os.fspath(store)) if isinstance(store, str | os.PathLike) else store
         self._above_bytes = above_bytes
+        self.envelopes = envelopes or Envelopes()
 
-    async def slim(self, data: bytes, what: str = "the value", limit: int = 1 << 20) -> bytes:
+    async def slim(
+        self, data: bytes, what: str = "the value", limit: int = 1 << 20, sealed: bool = False
+    ) -> bytes:
         """Returns what the cluster should store. Raises PayloadError if that exceeds the limit."""
         if self._store is None:
             if len(data) > limit:
@@ -48,24 +52,29 @@ class References:
                 )
             return data
         # Data that looks like a reference is stored too, so that it is read back unchanged.
-        if len(data) <= self._above_bytes and not _REFERENCE.fullmatch(data):
+        if len(data) <= self._above_bytes and not REFERENCE.fullmatch(data):
             return data
-        return await in_thread(_save, self._store, data)
+        # With a context, a replay stores the same object again instead of another one.
+        return await in_thread(
+            _save, self._store, data if sealed else self.envelopes.seal(data, "")
+        )
 
     def is_reference(self, data: bytes) -> bool:
-        return _REFERENCE.fullmatch(data) is not None
+        return REFERENCE.fullmatch(data) is not None
 
     async def load(self, data: bytes) -> bytes:
         """Returns the object that a reference names, and any other data unchanged."""
-        reference = _REFERENCE.fullmatch(data)
+        reference = REFERENCE.fullmatch(data)
         if reference is None:
-            return data
+            return self.envelopes.open(data)
         problem = f"{data.decode()} cannot be read"
         if self._store is None:
             raise OSError(
                 f"{problem} without an object store. Configure one with Client(store=...)"
             )
-        return await in_thread(_fetch, self._store, reference[1].decode(), problem)
+        return self.envelopes.open(
+            await in_thread(_fetch, self._store, reference[1].decode(), problem)
+        )
 
 
 def _open(place: str) -> ObjectStore:
@@ -85,6 +94,8 @@ def _save(store: ObjectStore, data: bytes) -> bytes:
         media_type = "text/plain"
     except UnicodeDecodeError:
         media_type = "application/octet-stream"
+    if header := HEADER.match(data):
+        media_type = header[0].decode()
     return f"caxton-ref:{digest}:{len(data)}:{media_type}".encode()
 
 

@@ -7,6 +7,7 @@ from pathlib import Path
 
 from google.protobuf import json_format
 
+from caxton._envelopes import HEADER
 from caxton._protocol import Message, pb
 from caxton.store.references import References
 
@@ -28,6 +29,8 @@ def read_export(path: str | os.PathLike[str]) -> tuple[Message, list[Message]]:
     values = (task.payload, task.result, *(each.result for each in entries))
     if any(map(References().is_reference, values)):
         raise ValueError(f"{path} refers to values in an object store. {_ADVICE} and --store")
+    if any(map(HEADER.match, values)):
+        raise ValueError(f"{path} is encrypted. {_ADVICE} and CAXTON_ENCRYPTION_KEY_FILE")
     _reopen_waits(export.run, entries)
     return export.run, entries
 

@@ -21,7 +21,9 @@ _GRANTED = ("queue", "payload", "labels", "ordering_key", "fairness_key", "fence
 
 
 class _Inline(References):
-    async def slim(self, data: bytes, what: str = "", limit: int = 0) -> bytes:
+    async def slim(
+        self, data: bytes, what: str = "", limit: int = 0, sealed: bool = False
+    ) -> bytes:
         return data
 
 

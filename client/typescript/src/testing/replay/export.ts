@@ -52,6 +52,8 @@ export class ExportedRun {
     const entries = history.entries.filter((entry) => !entry.derived);
     if (!history.run.task.id || history.nextPageToken || entries.some((entry) => entry.truncated))
       throw new TypeError(`the export does not contain a task and its whole history. ${ADVICE}`);
+    if (history.run.task.payload.indexOf("caxton-encrypted:") === 0)
+      throw new TypeError("the export is encrypted. Export it with CAXTON_ENCRYPTION_KEY_FILE set");
     return new ExportedRun(history.run, entries);
   }
 }

@@ -2,6 +2,7 @@ import { randomUUID } from "node:crypto";
 import { type Entry, isSettled } from "../../engine/history.js";
 import type { Agent, Item } from "../../engine/journal.js";
 import { type Init, MessageType, pb } from "../../protocol/index.js";
+import { Envelopes } from "../../transport/envelopes.js";
 import type { Transport } from "../../transport/transport.js";
 
 const RESULT = new MessageType<pb.RunResult>("RunResult");
@@ -18,6 +19,7 @@ export class ReplayLog implements Agent {
   /** The first item that the pass sent for each key. */
   readonly writes = new Map<string, Item>();
   readonly transport = {
+    envelopes: new Envelopes(),
     settings: { fleet: randomUUID() },
     allPages: (_: "GetRun", { keys = [...this.entries.keys()] }) =>
       Promise.resolve([

@@ -1,5 +1,6 @@
 package io.caxton.client;
 
+import io.caxton.client.codec.UnreadablePayload;
 import io.caxton.client.failure.CallFailure;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.Errors;
@@ -87,7 +88,7 @@ public abstract sealed class CaxtonException extends RuntimeException
       if (wrapped.getCause() instanceof CaxtonException failure) {
         throw failure;
       }
-      throw wrapped;
+      throw wrapped.getCause() instanceof UnreadablePayload unreadable ? unreadable : wrapped;
     }
   }
 }

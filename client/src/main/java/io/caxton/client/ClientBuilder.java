@@ -1,6 +1,7 @@
 package io.caxton.client;
 
 import io.caxton.client.call.Calls;
+import io.caxton.client.codec.PayloadCodec;
 import io.caxton.client.node.ClientConfig;
 import io.caxton.client.node.ClientEnvironment;
 import io.caxton.client.node.SystemTimer;
@@ -40,6 +41,7 @@ public final class ClientBuilder {
   private Optional<TlsFiles> tls = Optional.empty();
   private Supplier<Optional<TokenSource>> token = () -> environment.token();
   private boolean plaintextToken;
+  private Supplier<Optional<PayloadCodec>> payloadCodec = () -> environment.payloadCodec();
   private Optional<Executor> callbackExecutor = Optional.empty();
   private Optional<Supplier<List<String>>> discovery = Optional.empty();
 
@@ -228,6 +230,13 @@ public final class ClientBuilder {
     return this;
   }
 
+  /** Encrypts all values. The default is AES-GCM if CAXTON_ENCRYPTION_KEY_FILE is set. */
+  public ClientBuilder payloadCodec(PayloadCodec codec) {
+    Objects.requireNonNull(codec, "the codec is null");
+    payloadCodec = () -> Optional.of(codec);
+    return this;
+  }
+
   /** Starts to connect and returns at once; calls wait for the connection. */
   public CaxtonClient build() {
     // An invalid value must not wait for the first replay.
@@ -263,6 +272,6 @@ public final class ClientBuilder {
                             || environment.allowsPlaintextToken())),
         callbackExecutor,
         discovery,
-        references);
+        references.withCodec(payloadCodec.get()));
   }
 }

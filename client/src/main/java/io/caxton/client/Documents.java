@@ -2,6 +2,7 @@ package io.caxton.client;
 
 import com.google.protobuf.ByteString;
 import io.caxton.client.call.Calls;
+import io.caxton.text.Envelope;
 import io.caxton.text.ReferenceText;
 import io.caxton.v1.Document;
 import io.caxton.v1.DocumentsGrpc;
@@ -196,7 +197,9 @@ public final class Documents {
 
   /** The object store blocks, so it must not be read on a network thread. */
   private CompletableFuture<List<Document>> loadAll(List<Document> documents) {
-    return documents.stream().allMatch(one -> ReferenceText.in(one.getValue()).isEmpty())
+    return documents.stream()
+            .allMatch(
+                one -> ReferenceText.in(one.getValue()).isEmpty() && !Envelope.is(one.getValue()))
         ? CompletableFuture.completedFuture(documents)
         : CompletableFuture.supplyAsync(
             () -> documents.stream().map(this::load).toList(), calls.virtual());

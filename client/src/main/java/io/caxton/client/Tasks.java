@@ -146,6 +146,10 @@ public final class Tasks {
 
   private CompletableFuture<Task> loaded(Task task) {
     References references = calls.references();
+    if (references.codec().isPresent()) {
+      calls.envelopes().require(task.getPayload());
+      calls.envelopes().require(task.getResult());
+    }
     if (references.aboveBytes().isEmpty()) {
       return CompletableFuture.completedFuture(task);
     }

@@ -1,6 +1,8 @@
 package io.caxton.client.call;
 
 import com.google.protobuf.MessageLite;
+import io.caxton.client.envelope.Envelopes;
+import io.caxton.client.envelope.PayloadFields;
 import io.caxton.client.failure.CallFailure;
 import io.caxton.client.node.ApartChoice;
 import io.caxton.client.node.ClientConfig;
@@ -70,6 +72,14 @@ public final class Calls implements AutoCloseable {
 
   public References references() {
     return config.references();
+  }
+
+  public Envelopes envelopes() {
+    return new Envelopes(references().codec());
+  }
+
+  public PayloadFields payloads() {
+    return new PayloadFields(envelopes());
   }
 
   public ClientTimer timer() {

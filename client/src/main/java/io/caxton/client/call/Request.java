@@ -26,7 +26,7 @@ public final class Request<Q, R> implements LeaderFinder.Waiting {
   private final Calls calls;
   private final NodeChoice choice;
   private final MethodDescriptor<Q, R> method;
-  private final Q message;
+  private final Q plain;
   private final Answer<R> answer;
   private final boolean mutating;
 
@@ -37,6 +37,7 @@ public final class Request<Q, R> implements LeaderFinder.Waiting {
   private final long begunNanos;
 
   // Only touched by the one try or pause that is under way.
+  private Q message;
   private int tries;
   private int timeouts;
 
@@ -57,7 +58,7 @@ public final class Request<Q, R> implements LeaderFinder.Waiting {
     this.calls = calls;
     this.choice = choice;
     this.method = method;
-    this.message = message;
+    plain = message;
     this.answer = answer;
     this.mutating = mutating;
     this.waitNanos = waitNanos;
@@ -106,6 +107,16 @@ public final class Request<Q, R> implements LeaderFinder.Waiting {
   }
 
   private void tryAt(Node node, long tryNanos) {
+    if (tries == 0) {
+      try {
+        message = calls.payloads().seal(plain);
+      } catch (RuntimeException failed) {
+        settle(
+            CallFailure.of(
+                CallFailure.Cause.PROTOCOL, true, "the payload codec failed: " + failed));
+        return;
+      }
+    }
     tries++;
     if (toLeader()) {
       node.owes(waitNanos > 0);
@@ -214,7 +225,7 @@ public final class Request<Q, R> implements LeaderFinder.Waiting {
     @Override
     public void onCompleted() {
       settled(node, true);
-      answer.answered(response);
+      answer.answered(calls.payloads().open(response));
     }
   }
 }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.caxton.client.call.Calls;
 import io.caxton.client.failure.CallFailure;
 import io.caxton.client.stream.CursorStream;
+import io.caxton.text.Envelope;
 import io.caxton.v1.Checkpoint;
 import io.caxton.v1.CheckpointsGrpc;
 import io.caxton.v1.ErrorReason;
@@ -33,6 +34,9 @@ public final class CheckpointReader
   // The stream calls one at a time.
   private volatile Optional<Checkpoint> checkpoint = Optional.empty();
   private final AtomicLong received = new AtomicLong();
+
+  /** An encrypted state can be decrypted only as a whole. */
+  private final ByteString.Output encrypted = ByteString.newOutput();
 
   public CheckpointReader(Calls calls, LoadCheckpointRequest request, OutputStream into) {
     this.calls = calls;
@@ -66,7 +70,8 @@ public final class CheckpointReader
     ByteString data = response.getData();
     hash.add(data);
     try {
-      data.writeTo(into);
+      boolean collects = received.get() == 0 ? Envelope.is(data) : encrypted.size() > 0;
+      data.writeTo(collects ? encrypted : into);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -86,7 +91,16 @@ public final class CheckpointReader
     }
     Checkpoint loaded = checkpoint.orElseThrow();
     if (loaded.hasReference() || isWhole(loaded)) {
-      done.complete(loaded);
+      try {
+        if (encrypted.size() > 0) {
+          calls.envelopes().open(encrypted.toByteString()).writeTo(into);
+        }
+        done.complete(loaded);
+      } catch (IOException e) {
+        done.completeExceptionally(new UncheckedIOException(e));
+      } catch (RuntimeException e) {
+        done.completeExceptionally(e);
+      }
     } else {
       done.completeExceptionally(damaged(loaded));
     }

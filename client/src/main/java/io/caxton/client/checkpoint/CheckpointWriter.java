@@ -11,6 +11,7 @@ import io.caxton.v1.StateReference;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.Optional;
 
 /** Saves one checkpoint: begins, puts chunk after chunk, finishes. Blocks. */
 public final class CheckpointWriter {
@@ -28,6 +29,17 @@ public final class CheckpointWriter {
   }
 
   public Checkpoint save(InputStream state) {
+    try {
+      return upload(
+          calls.references().codec().isEmpty()
+              ? state
+              : calls.envelopes().seal(ByteString.readFrom(state), Optional.empty()).newInput());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private Checkpoint upload(InputStream state) {
     long uploadId = begin();
     RunningHash hash = new RunningHash();
     long bytes = 0;

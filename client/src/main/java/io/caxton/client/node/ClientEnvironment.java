@@ -1,5 +1,7 @@
 package io.caxton.client.node;
 
+import io.caxton.client.codec.AesGcmCodec;
+import io.caxton.client.codec.PayloadCodec;
 import io.caxton.text.Quoted;
 import io.caxton.tls.PemFiles;
 import java.io.IOException;
@@ -69,6 +71,10 @@ public final class ClientEnvironment {
 
   public boolean allowsPlaintextToken() {
     return text("CAXTON_TOKEN_PLAINTEXT").equals(Optional.of("true"));
+  }
+
+  public Optional<PayloadCodec> payloadCodec() {
+    return read("CAXTON_ENCRYPTION_KEY_FILE", file -> AesGcmCodec.fromFile(Path.of(file)));
   }
 
   public boolean allowsLostChanges() {

@@ -12,6 +12,7 @@ import io.caxton.v1.ListQuestionsResponse;
 import io.caxton.v1.Question;
 import io.caxton.v1.QuestionsGrpc;
 import io.caxton.v1.ReadOptions;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The questions of one fleet to people and outside systems. */
@@ -37,6 +38,24 @@ public final class Questions {
    * Fails with QUESTION_CLOSED, which names who was first, unless it counts. Sets call and fleet.
    */
   public CompletableFuture<AnswerQuestionResponse> answer(AnswerQuestionRequest request) {
+    if (calls.references().codec().isEmpty()) {
+      return send(request);
+    }
+    // The cluster must be able to read an answer that it compares with choices.
+    String sealed =
+        calls.envelopes().sealText(request.getAnswer(), Optional.of(request.getQuestionId()));
+    return get(request.getQuestionId())
+        .thenCompose(
+            question -> {
+              calls.envelopes().require(question.getAsked().getTextBytes());
+              return send(
+                  question.getAsked().getChoicesCount() > 0
+                      ? request
+                      : request.toBuilder().setAnswer(sealed).build());
+            });
+  }
+
+  private CompletableFuture<AnswerQuestionResponse> send(AnswerQuestionRequest request) {
     return calls.mutate(
         QuestionsGrpc.getAnswerQuestionMethod(),
         call -> request.toBuilder().setCall(call).setFleet(fleet).build(),

@@ -4,6 +4,9 @@ import com.google.common.collect.MapMaker;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
+import io.caxton.client.codec.PayloadCodec;
+import io.caxton.client.envelope.Envelopes;
+import io.caxton.text.Envelope;
 import io.caxton.text.ReferenceText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,7 +27,8 @@ import java.util.Set;
  */
 public final class References {
   /** Of a client without a store. */
-  public static final References NONE = new References(Optional.empty(), Integer.MAX_VALUE);
+  public static final References NONE =
+      new References(Optional.empty(), Integer.MAX_VALUE, Optional.empty());
 
   /** What nobody refers to lies under this ending for a while, and can still be read. */
   static final String SET_ASIDE = ".unused";
@@ -47,8 +51,10 @@ public final class References {
 
   private final Optional<ObjectStore> store;
   private final int aboveBytes;
+  private final Envelopes envelopes;
 
-  private References(Optional<ObjectStore> store, int aboveBytes) {
+  private References(Optional<ObjectStore> store, int aboveBytes, Optional<PayloadCodec> codec) {
+    envelopes = new Envelopes(codec);
     this.store = store;
     this.aboveBytes = aboveBytes;
   }
@@ -61,7 +67,16 @@ public final class References {
       throw new IllegalArgumentException(
           "aboveBytes is " + aboveBytes + ", but must be from 256 to 65536");
     }
-    return new References(Optional.of(store), aboveBytes);
+    return new References(Optional.of(store), aboveBytes, Optional.empty());
+  }
+
+  /** The same store, with objects encrypted by this codec. */
+  public References withCodec(Optional<PayloadCodec> codec) {
+    return new References(store, aboveBytes, codec);
+  }
+
+  public Optional<PayloadCodec> codec() {
+    return envelopes.codec();
   }
 
   /** What is larger goes by reference; empty without a store. */
@@ -74,6 +89,16 @@ public final class References {
    * body, reaches handlers as these bytes; a copy of it reaches them as its text.
    */
   public ByteString save(ByteString bytes, String mediaType) {
+    // With a context, a replay stores the same object again instead of another one.
+    ByteString sealed = envelopes.seal(bytes, Optional.of(""));
+    return put(
+        sealed,
+        codec().isEmpty()
+            ? mediaType
+            : sealed.substring(0, Envelope.headerBytes(sealed)).toStringUtf8());
+  }
+
+  private ByteString put(ByteString bytes, String mediaType) {
     ReferenceText reference = new ReferenceText(sha256(bytes), bytes.size(), mediaType);
     ByteString text = ByteString.copyFromUtf8(reference.toString());
     if (ReferenceText.in(text).isEmpty()) {
@@ -151,6 +176,11 @@ public final class References {
    * object, or says that there is no store: work must not go on with a reference for its content.
    */
   public ByteString load(ByteString bytes) {
+    return envelopes.open(loadEncrypted(bytes));
+  }
+
+  /** Like {@link #load}, but does not apply the payload codec. */
+  public ByteString loadEncrypted(ByteString bytes) {
     Optional<ReferenceText> reference = ReferenceText.in(bytes);
     try {
       return reference.isEmpty() ? bytes : fetch(store(), reference.get().sha256());

@@ -138,7 +138,7 @@ public final class CreditStream<Q, R> implements AutoCloseable {
       inTurn(
           () -> {
             if (!over.get()) {
-              onNext.accept(response);
+              onNext.accept(calls.payloads().open(response));
             }
           });
     }

@@ -252,7 +252,7 @@ public final class CursorStream<Q, R> implements AutoCloseable {
     private void deliver(R response) {
       delivering = true;
       try {
-        reader.received(response);
+        reader.received(calls.payloads().open(response));
       } finally {
         heardNanos = System.nanoTime();
         progressNanos = heardNanos;

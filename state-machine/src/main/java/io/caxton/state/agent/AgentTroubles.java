@@ -4,6 +4,7 @@ import io.caxton.state.index.InboxKeys;
 import io.caxton.state.table.IndexKey;
 import io.caxton.state.table.TableView;
 import io.caxton.state.view.State;
+import io.caxton.text.Envelope;
 import io.caxton.v1.Agent;
 import io.caxton.v1.InboxMessage;
 import io.caxton.v1.Predecessor;
@@ -77,7 +78,8 @@ public final class AgentTroubles {
     }
   }
 
-  private static String shown(String failure) {
+  private static String shown(String stored) {
+    String failure = Envelope.shown(stored);
     return failure.length() <= FAILURE_CHARACTERS_SHOWN
         ? failure
         : failure.substring(0, FAILURE_CHARACTERS_SHOWN) + "…";

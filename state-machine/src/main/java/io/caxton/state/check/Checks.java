@@ -1,6 +1,8 @@
 package io.caxton.state.check;
 
+import com.google.protobuf.ByteString;
 import io.caxton.state.result.Refusals;
+import io.caxton.text.Envelope;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.Refusal;
 import java.util.Optional;
@@ -75,6 +77,22 @@ public final class Checks {
     if (bytes > max) {
       fail(path, name, bytes + " bytes long", "at most " + max + " bytes are allowed");
     }
+  }
+
+  /** A payload. Its envelope may be larger, so that encryption rejects nothing that would fit. */
+  public void contentMax(Path path, String name, ByteString content, int max) {
+    if (content.size() > max) {
+      bytesMax(path, name, content.size(), Envelope.is(content) ? withEnvelope(max) : max);
+    }
+  }
+
+  /** Text that a client may encrypt, and then also encodes as Base64. */
+  public void contentMax(Path path, String name, String text, int max) {
+    textMax(path, name, text, Envelope.is(text) ? withEnvelope(withEnvelope(max)) : max);
+  }
+
+  private static int withEnvelope(int bytes) {
+    return bytes + bytes / 2 + 1_024;
   }
 
   /** Free text. */

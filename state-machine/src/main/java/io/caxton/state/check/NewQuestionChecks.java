@@ -16,7 +16,7 @@ public final class NewQuestionChecks {
 
   public static void question(Checks checks, Path path, NewQuestion question) {
     text(checks, path, "text", question.getText(), TEXT_BYTES_MAX);
-    checks.textMax(path, "permits", question.getPermits(), TEXT_BYTES_MAX);
+    checks.contentMax(path, "permits", question.getPermits(), TEXT_BYTES_MAX);
     checks.textMax(path, "to", question.getTo(), WORD_BYTES_MAX);
     checks.textMax(path, "escalate_to", question.getEscalateTo(), WORD_BYTES_MAX);
     checks.textMax(path, "default_answer", question.getDefaultAnswer(), TEXT_BYTES_MAX);
@@ -74,7 +74,7 @@ public final class NewQuestionChecks {
     if (text.isEmpty()) {
       checks.fail(path, name, "empty", "it must not be");
     }
-    checks.textMax(path, name, text, bytesMax);
+    checks.contentMax(path, name, text, bytesMax);
   }
 
   /** As the question spells it; empty if it is none of its choices. */

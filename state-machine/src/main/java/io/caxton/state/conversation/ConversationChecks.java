@@ -55,7 +55,7 @@ public final class ConversationChecks {
     CommonChecks.conversationId(checks, item, message.getConversationId());
     receiver(checks, item, message);
     performative(checks, item, message);
-    checks.bytesMax(item, "body", message.getBody().size(), BODY_BYTES_MAX);
+    checks.contentMax(item, "body", message.getBody(), BODY_BYTES_MAX);
     checks.textMax(item, "reply_with", message.getReplyWith(), TEXT_BYTES_MAX);
     checks.textMax(item, "in_reply_to", message.getInReplyTo(), TEXT_BYTES_MAX);
     checks.range(item, "reply_within_millis", message.getReplyWithinMillis(), 0, MILLIS_MAX);
@@ -126,7 +126,7 @@ public final class ConversationChecks {
     checks.items(Path.ROOT, "messages", request.getMessagesCount());
     ids(checks, "messages", request.getMessagesList());
     checks.range(Path.ROOT, "delay_millis", request.getDelayMillis(), 0, DELAY_MILLIS_MAX);
-    checks.textMax(Path.ROOT, "failure", request.getFailure(), FAILURE_BYTES_MAX);
+    checks.contentMax(Path.ROOT, "failure", request.getFailure(), FAILURE_BYTES_MAX);
     checks.range(Path.ROOT, "failures_max", request.getFailuresMax(), 0, FAILURES_MAX);
   }
 

@@ -94,7 +94,7 @@ public final class DocumentChecks {
 
   private static void write(Checks checks, Path item, DocumentWrite write) {
     key(checks, item, "key", write.getKey());
-    checks.bytesMax(item, "value", write.getValue().size(), VALUE_BYTES_MAX);
+    checks.contentMax(item, "value", write.getValue(), VALUE_BYTES_MAX);
     checks.range(item, "expected_revision", write.getExpectedRevision(), 0, Long.MAX_VALUE);
     checks.range(item, "ttl_millis", write.getTtlMillis(), 0, TTL_MILLIS_MAX);
     if (!write.hasValue() && !write.getDelete() && !write.getCheckOnly()) {

@@ -16,6 +16,7 @@ import io.caxton.state.quota.Demands;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
 import io.caxton.state.task.TaskChecks;
+import io.caxton.text.Envelope;
 import io.caxton.v1.Command;
 import io.caxton.v1.NewGroup;
 import io.caxton.v1.NewTask;
@@ -76,7 +77,9 @@ public final class GroupRoom implements Room {
   private Reply submit(Fleet fleet, SubmitGroupRequest request) {
     NewGroup.Builder content = request.getGroup().toBuilder();
     content.getTasksBuilderList().forEach(task -> task.clearTraceparent().clearTracestate());
-    long hash = Hash64.of(request.getOutcomeTo(), Hash64.of(content.build().toByteArray()));
+    long hash =
+        Hash64.of(
+            request.getOutcomeTo(), Hash64.of(Envelope.identity(content.build()).toByteArray()));
     TaskGroup there = groups.get(fleet, request.getGroupId());
     if (there != null && there.getContentHash() != hash) {
       return Refusals.reply(Refusals.taken("group", there.getId()));

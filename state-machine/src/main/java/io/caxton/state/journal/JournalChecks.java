@@ -37,7 +37,7 @@ public final class JournalChecks {
       NewEvent event = events.get(i);
       Path item = Path.ROOT.in("events", i);
       checks.textMax(item, "partition_key", event.getPartitionKey(), PARTITION_KEY_BYTES_MAX);
-      checks.bytesMax(item, "body", event.getBody().size(), BODY_BYTES_MAX);
+      checks.contentMax(item, "body", event.getBody(), BODY_BYTES_MAX);
     }
   }
 

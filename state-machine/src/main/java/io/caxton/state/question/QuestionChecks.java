@@ -10,6 +10,7 @@ import io.caxton.state.check.Checks;
 import io.caxton.state.check.CommonChecks;
 import io.caxton.state.check.Path;
 import io.caxton.state.result.Refusals;
+import io.caxton.text.Envelope;
 import io.caxton.v1.AnswerQuestionRequest;
 import io.caxton.v1.AskQuestionRequest;
 import io.caxton.v1.ErrorReason;
@@ -41,8 +42,8 @@ public final class QuestionChecks {
     CommonChecks.call(checks, request.getCall());
     CommonChecks.fleet(checks, request.getFleet());
     CommonChecks.shortId(checks, "question_id", request.getQuestionId());
-    checks.textMax(Path.ROOT, "answer", request.getAnswer(), TEXT_BYTES_MAX);
-    checks.textMax(Path.ROOT, "note", request.getNote(), TEXT_BYTES_MAX);
+    checks.contentMax(Path.ROOT, "answer", request.getAnswer(), TEXT_BYTES_MAX);
+    checks.contentMax(Path.ROOT, "note", request.getNote(), TEXT_BYTES_MAX);
     checks.textMax(Path.ROOT, "by", request.getBy(), WORD_BYTES_MAX);
     CommonChecks.labels(checks, Path.ROOT, "values", request.getValuesList());
   }
@@ -113,7 +114,10 @@ public final class QuestionChecks {
               "was answered first by "
                   + Checks.shown(question.getAnsweredBy())
                   + ": "
-                  + Checks.shown(question.getAnswer());
+                  + Checks.shown(
+                      Envelope.is(question.getAnswer())
+                          ? Envelope.shown(question.getAnswer())
+                          : question.getAnswer());
           case QUESTION_STATE_EXPIRED -> "was not answered in time";
           default -> "was withdrawn: its work has ended";
         };

@@ -18,6 +18,7 @@ import io.caxton.state.quota.Demands;
 import io.caxton.state.replica.Progress;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
+import io.caxton.text.Envelope;
 import io.caxton.v1.AnswerQuestionRequest;
 import io.caxton.v1.AnswerQuestionResponse;
 import io.caxton.v1.AskQuestionRequest;
@@ -67,7 +68,7 @@ public final class QuestionRoom implements Room {
               .setId(request.getQuestionId())
               .setAsked(request.getQuestion())
               .setAnswerTo(request.getAnswerTo()));
-    } else if (!there.getAsked().equals(request.getQuestion())
+    } else if (!Envelope.identity(there.getAsked()).equals(Envelope.identity(request.getQuestion()))
         || !there.getAnswerTo().equals(request.getAnswerTo())) {
       return Refusals.reply(Refusals.taken("question", there.getId()));
     }
@@ -124,9 +125,10 @@ public final class QuestionRoom implements Room {
         && question.getClaimedBy().equals(claimedBy(request, by))
         && QuestionChecks.fit(question, request).isEmpty()
         && NewQuestionChecks.choice(question.getAsked(), request.getAnswer())
-            .equals(Optional.of(question.getAnswer()))
+            .map(Envelope::identity)
+            .equals(Optional.of(Envelope.identity(question.getAnswer())))
         && question.getValuesList().equals(Labels.sorted(request.getValuesList()))
-        && question.getNote().equals(request.getNote());
+        && Envelope.identity(question.getNote()).equals(Envelope.identity(request.getNote()));
   }
 
   private Reply answered() {

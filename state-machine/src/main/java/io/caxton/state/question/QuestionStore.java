@@ -15,6 +15,7 @@ import io.caxton.state.table.IndexKey;
 import io.caxton.state.task.PlannedSubmits;
 import io.caxton.state.task.SubmitTasks;
 import io.caxton.state.wait.Waits;
+import io.caxton.text.Envelope;
 import io.caxton.v1.Label;
 import io.caxton.v1.NewQuestion;
 import io.caxton.v1.NewTask;
@@ -62,7 +63,9 @@ public final class QuestionStore {
           : HexFormat.of()
               .formatHex(
                   MessageDigest.getInstance("SHA-256")
-                      .digest(question.getPermits().getBytes(StandardCharsets.UTF_8)));
+                      .digest(
+                          Envelope.identity(question.getPermits())
+                              .getBytes(StandardCharsets.UTF_8)));
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException(e);
     }

@@ -15,6 +15,7 @@ import io.caxton.state.queue.TaskStore;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
 import io.caxton.state.task.SubmitTasks;
+import io.caxton.text.Envelope;
 import io.caxton.v1.EffectState;
 import io.caxton.v1.EntryKind;
 import io.caxton.v1.ErrorReason;
@@ -35,7 +36,7 @@ record ForkRun(
     long hash =
         Hash64.of(
             request.getTaskId() + ' ' + request.getFromKey() + ' ' + request.hasPayload(),
-            Hash64.of(request.getPayload().toByteArray()));
+            Hash64.of(Envelope.identity(request.getPayload()).toByteArray()));
     Task existing = fleet == null ? null : fleet.tasks().get(request.getNewTaskId());
     if (existing != null) {
       return existing.getContentHash() == hash

@@ -29,7 +29,7 @@ public final class HistoryChecks {
       Signal signal = request.getSignals(i);
       CommonChecks.taskId(checks, path, signal.getTaskId());
       RunChecks.key(checks, path, "name", signal.getName());
-      checks.bytesMax(path, "payload", signal.getPayload().size(), ResultLimits.BYTES_MAX);
+      checks.contentMax(path, "payload", signal.getPayload(), ResultLimits.BYTES_MAX);
       checks.textMax(path, "id", signal.getId(), SIGNAL_ID_BYTES_MAX);
     }
   }
@@ -38,7 +38,7 @@ public final class HistoryChecks {
     CommonChecks.call(checks, request.getCall());
     CommonChecks.fleet(checks, request.getFleet());
     RunChecks.effectOf(checks, request.getSubject(), request.getKey());
-    checks.bytesMax(Path.ROOT, "result", request.getResult().size(), ResultLimits.BYTES_MAX);
+    checks.contentMax(Path.ROOT, "result", request.getResult(), ResultLimits.BYTES_MAX);
     checks.textMax(Path.ROOT, "by", request.getBy(), NAME_BYTES_MAX);
     if (!request.hasResult() && !request.getRetry()) {
       checks.fail(Path.ROOT, "outcome", "not given", "set result, or set retry to true");
@@ -51,7 +51,7 @@ public final class HistoryChecks {
     CommonChecks.taskId(checks, Path.ROOT, request.getTaskId());
     idOrEmpty(checks, "from_key", request.getFromKey());
     idOrEmpty(checks, "new_task_id", request.getNewTaskId());
-    checks.bytesMax(Path.ROOT, "payload", request.getPayload().size(), ResultLimits.BYTES_MAX);
+    checks.contentMax(Path.ROOT, "payload", request.getPayload(), ResultLimits.BYTES_MAX);
   }
 
   public static void checkRead(Checks checks, PreviewForkRequest request) {

@@ -8,6 +8,7 @@ import io.caxton.state.table.Keyed;
 import io.caxton.state.table.TableView;
 import io.caxton.state.task.Backoff;
 import io.caxton.state.wait.Waits;
+import io.caxton.text.Envelope;
 import io.caxton.v1.GetRunRequest;
 import io.caxton.v1.ParkedResult;
 import io.caxton.v1.Queue;
@@ -112,6 +113,9 @@ public final class HistoryReads {
 
   private static ByteString shortened(ByteString bytes, GetRunRequest request) {
     int max = request.getResultBytesMax();
+    if (max > 0 && bytes.size() > max && Envelope.is(bytes)) {
+      return Envelope.OMITTED.substring(0, Math.min(max, Envelope.OMITTED.size()));
+    }
     // A substring would retain the whole result while the page is built.
     return (max == 0 || bytes.size() <= max)
         ? bytes

@@ -1,6 +1,7 @@
 package io.caxton.state.run;
 
 import io.caxton.state.run.HistoryOutline.Item;
+import io.caxton.text.Envelope;
 import io.caxton.v1.EffectState;
 import io.caxton.v1.EntryKind;
 import io.caxton.v1.FailedAttempt;
@@ -338,7 +339,8 @@ final class RepairPlan {
   private static boolean wasNeverObserved(RecordedEffect entry) {
     return entry.getKind() == EntryKind.ENTRY_KIND_STEP
         && (entry.getKey().endsWith(OMISSION)
-            || entry.getFailure().startsWith("the call was made, but its result is unusable"));
+            || Envelope.readable(entry.getFailure())
+                .startsWith("the call was made, but its result is unusable"));
   }
 
   private void decide(Item item, Verdict verdict, String because) {

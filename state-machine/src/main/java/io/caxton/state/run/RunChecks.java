@@ -95,11 +95,13 @@ final class RunChecks {
       default -> WaitChecks.action(checks, path, item);
     }
     WaitChecks.combination(checks, path, item);
+    checks.contentMax(
+        path.in("origin"), "encrypted_digest", item.getOrigin().getEncryptedDigest(), 0);
   }
 
   private static void step(Checks checks, Path path, RecordStep step) {
-    checks.bytesMax(path, "result", step.getResult().size(), ResultLimits.BYTES_MAX);
-    checks.textMax(path, "failure", step.getFailure(), FAILURE_BYTES_MAX);
+    checks.contentMax(path, "result", step.getResult(), ResultLimits.BYTES_MAX);
+    checks.contentMax(path, "failure", step.getFailure(), FAILURE_BYTES_MAX);
     checks.range(path, "duration_millis", step.getDurationMillis(), 0, WaitChecks.YEAR_MILLIS);
     checks.range(path, "tries", step.getTries(), 0, TRIES_MAX);
   }
@@ -117,8 +119,8 @@ final class RunChecks {
         end.getStateValue(),
         EffectState.EFFECT_STATE_DONE_VALUE,
         EffectState.EFFECT_STATE_UNKNOWN_VALUE);
-    checks.bytesMax(path, "result", end.getResult().size(), ResultLimits.BYTES_MAX);
-    checks.textMax(path, "failure", end.getFailure(), FAILURE_BYTES_MAX);
+    checks.contentMax(path, "result", end.getResult(), ResultLimits.BYTES_MAX);
+    checks.contentMax(path, "failure", end.getFailure(), FAILURE_BYTES_MAX);
     checks.textMax(path, "settled", end.getSettled(), SETTLED_BYTES_MAX);
     ChargeChecks.charges(checks, path, "spent", end.getSpentList());
   }
@@ -126,7 +128,17 @@ final class RunChecks {
   private static void part(Checks checks, Path path, Part part) {
     checks.range(path, "seq", part.getSeq(), 1, Long.MAX_VALUE);
     checks.range(path, "offset_bytes", part.getOffsetBytes(), 0, Long.MAX_VALUE);
-    checks.bytesMax(path, "body", part.getBody().size(), BODY_BYTES_MAX);
+    checks.contentMax(path, "body", part.getBody(), BODY_BYTES_MAX);
+    checks.contentMax(path, "encrypted_body", part.getEncryptedBody(), BODY_BYTES_MAX);
+    checks.range(
+        path,
+        "decrypted_bytes",
+        part.getDecryptedBytes(),
+        0,
+        part.getEncryptedBody().isEmpty() ? 0 : BODY_BYTES_MAX);
+    if (!part.getEncryptedBody().isEmpty() && !part.getBody().isEmpty()) {
+      checks.fail(path, "body", "set", "it must be empty with encrypted_body");
+    }
     checks.range(path, "percent", part.getPercent(), 0, 100);
     checks.countMax(path, "spans", part.getSpansCount(), SPANS_MAX);
     long bytes = 0;
@@ -135,7 +147,8 @@ final class RunChecks {
           path.in("spans", i), "speaker", part.getSpans(i).getSpeaker(), SPEAKER_BYTES_MAX);
       bytes += Integer.toUnsignedLong(part.getSpans(i).getBytes());
     }
-    if (part.getSpansCount() > 0 && bytes != part.getBody().size()) {
+    if (part.getSpansCount() > 0
+        && bytes != part.getBody().size() + (long) part.getDecryptedBytes()) {
       checks.fail(path, "spans", bytes + " bytes", "they must add up to the size of body");
     }
   }

@@ -103,6 +103,6 @@ final class RunParts {
         .setPartsBytes(run.getPartsBytes() + bytes.length)
         .setPartsHash(Hash64.of(bytes, 0, bytes.length, run.getPartsHash()))
         .setPartFence(part.getFence())
-        .setTextBytes(part.getOffsetBytes() + part.getBody().size());
+        .setTextBytes(part.getOffsetBytes() + part.getBody().size() + part.getDecryptedBytes());
   }
 }

@@ -10,6 +10,7 @@ import io.caxton.state.replica.IndexedRows;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
 import io.caxton.state.table.IndexKey;
+import io.caxton.text.Envelope;
 import io.caxton.v1.EntryKind;
 import io.caxton.v1.RecordedEffect;
 import io.caxton.v1.Refusal;
@@ -124,7 +125,8 @@ final class SignalStore {
   }
 
   private static long hash(Signal signal) {
-    return Hash64.of(signal.getName(), Hash64.of(signal.getPayload().toByteArray()));
+    return Hash64.of(
+        signal.getName(), Hash64.of(Envelope.identity(signal.getPayload()).toByteArray()));
   }
 
   /**

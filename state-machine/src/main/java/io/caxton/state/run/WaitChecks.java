@@ -36,11 +36,8 @@ final class WaitChecks {
       case QUESTION -> NewQuestionChecks.question(checks, path.in("question"), item.getQuestion());
       case JOIN -> join(checks, path.in("join"), item.getJoin());
       case CLEANUP -> {
-        checks.bytesMax(
-            path.in("cleanup"),
-            "payload",
-            item.getCleanup().getPayload().size(),
-            CLEANUP_BYTES_MAX);
+        checks.contentMax(
+            path.in("cleanup"), "payload", item.getCleanup().getPayload(), CLEANUP_BYTES_MAX);
         TaskChecks.compensation(checks, path.in("cleanup"), item.getCleanup());
       }
       default -> {

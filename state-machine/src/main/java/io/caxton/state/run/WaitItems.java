@@ -8,6 +8,7 @@ import io.caxton.state.replica.Progress;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
 import io.caxton.state.wait.Waits;
+import io.caxton.text.Envelope;
 import io.caxton.v1.Agent;
 import io.caxton.v1.EffectState;
 import io.caxton.v1.EntryKind;
@@ -105,7 +106,8 @@ record WaitItems(Replica replica, Waits waits, QuestionStore questions, RunStore
     return item.hasJoin()
         ? Entries.isWaiting(entry) && !entry.getMembersList().equals(item.getJoin().getKeysList())
         : item.hasQuestion()
-            && (!entry.getQuestion().getAsked().getPermits().equals(item.getQuestion().getPermits())
+            && (!Envelope.identity(entry.getQuestion().getAsked().getPermits())
+                    .equals(Envelope.identity(item.getQuestion().getPermits()))
                 || Approvers.mustAskAgain(entry.getQuestion(), item.getQuestion()));
   }
 
@@ -154,7 +156,8 @@ record WaitItems(Replica replica, Waits waits, QuestionStore questions, RunStore
         || (question.getState() == QuestionState.QUESTION_STATE_WITHDRAWN
             && question.getRunId().equals(run.getId()))) {
       question = questions.askInRun(fleet, run, id, asked);
-    } else if (!question.getAsked().getPermits().equals(asked.getPermits())
+    } else if (!Envelope.identity(question.getAsked().getPermits())
+            .equals(Envelope.identity(asked.getPermits()))
         || !question.getRunId().equals(run.getId())) {
       return Optional.of(Refusals.taken("question", id));
     } else if (Approvers.mustAskAgain(question, asked)) {

@@ -10,6 +10,7 @@ import io.caxton.state.queue.QueueStore;
 import io.caxton.state.replica.Progress;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
+import io.caxton.text.Envelope;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.NewSagaStep;
 import io.caxton.v1.Refusal;
@@ -125,7 +126,7 @@ final class SubmitSaga {
         step.getTaskBuilder().clearTraceparent().clearTracestate();
       }
     }
-    return Hash64.of(content.build().toByteArray());
+    return Hash64.of(Envelope.identity(content.build()).toByteArray());
   }
 
   private Reply reply(String sagaId, boolean created) {

@@ -6,6 +6,7 @@ import io.caxton.state.label.Labels;
 import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
+import io.caxton.text.Envelope;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.PutScheduleRequest;
 import io.caxton.v1.PutScheduleResponse;
@@ -63,7 +64,8 @@ final class PutSchedule {
         && before != null
         && !request.hasExpectedRevision()
         && hasPassed(request.getSchedule())
-        && begun(request.getSchedule(), null).equals(begun(before, null));
+        && Envelope.identity(begun(request.getSchedule(), null))
+            .equals(Envelope.identity(begun(before, null)));
   }
 
   private Reply reply(Schedule schedule) {

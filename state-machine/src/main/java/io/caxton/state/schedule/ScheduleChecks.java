@@ -136,7 +136,7 @@ public final class ScheduleChecks {
           "given",
           "it must be 0: the schedule decides when its tasks are due");
     }
-    checks.bytesMax(path, "payload", schedule.getTask().getPayload().size(), PAYLOAD_BYTES_MAX);
+    checks.contentMax(path, "payload", schedule.getTask().getPayload(), PAYLOAD_BYTES_MAX);
     TaskChecks.newTask(checks, path, schedule.getTask());
   }
 

@@ -4,6 +4,7 @@ import com.google.protobuf.CodedOutputStream;
 import io.caxton.state.hash.Hash64;
 import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.replica.Progress;
+import io.caxton.text.Envelope;
 import io.caxton.v1.NewTask;
 import io.caxton.v1.Task;
 import java.io.IOException;
@@ -23,7 +24,8 @@ final class ContentHash {
     this.progress = progress;
   }
 
-  long of(NewTask task) {
+  long of(NewTask given) {
+    NewTask task = Envelope.isIn(given.getPayload()) ? Envelope.identity(given) : given;
     // Cutting the trace off the end is wrong for tasks with later fields, such as outcome_to.
     boolean strip =
         progress.featureLevel() >= FeatureLevel.TIMING && !task.getTraceparent().isEmpty();

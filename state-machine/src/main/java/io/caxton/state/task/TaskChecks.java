@@ -149,7 +149,7 @@ public final class TaskChecks {
   }
 
   static void work(Checks checks, Path item, ByteString payload, List<Label> labels, int priority) {
-    checks.bytesMax(item, "payload", payload.size(), PAYLOAD_BYTES_MAX);
+    checks.contentMax(item, "payload", payload, PAYLOAD_BYTES_MAX);
     CommonChecks.labels(checks, item, labels);
     checks.range(item, "priority", priority, 0, PRIORITY_MAX);
   }
@@ -188,7 +188,8 @@ public final class TaskChecks {
       Path item = Path.ROOT.in("extensions", i);
       CommonChecks.taskId(checks, item, request.getExtensions(i).getTaskId());
       CommonChecks.lease(checks, item, request.getExtensions(i).getLeaseMillis());
-      checks.textMax(item, "progress", request.getExtensions(i).getProgress(), PROGRESS_BYTES_MAX);
+      checks.contentMax(
+          item, "progress", request.getExtensions(i).getProgress(), PROGRESS_BYTES_MAX);
     }
   }
 
@@ -204,7 +205,7 @@ public final class TaskChecks {
     CommonChecks.taskId(checks, item, completion.getTaskId());
     checks.range(
         item, "continuation.seen", completion.getContinuation().getSeen(), 0, Integer.MAX_VALUE);
-    checks.bytesMax(item, "result", completion.getResult().size(), ResultLimits.BYTES_MAX);
+    checks.contentMax(item, "result", completion.getResult(), ResultLimits.BYTES_MAX);
   }
 
   static void check(Checks checks, FailTasksRequest request) {
@@ -213,8 +214,9 @@ public final class TaskChecks {
     for (int i = 0; i < request.getFailuresCount() && !checks.failed(); i++) {
       Path item = Path.ROOT.in("failures", i);
       CommonChecks.taskId(checks, item, request.getFailures(i).getTaskId());
-      checks.textMax(item, "message", request.getFailures(i).getMessage(), MESSAGE_BYTES_MAX);
-      checks.textMax(item, "traceback", request.getFailures(i).getTraceback(), TRACEBACK_BYTES_MAX);
+      checks.contentMax(item, "message", request.getFailures(i).getMessage(), MESSAGE_BYTES_MAX);
+      checks.contentMax(
+          item, "traceback", request.getFailures(i).getTraceback(), TRACEBACK_BYTES_MAX);
       keys(
           checks,
           item,

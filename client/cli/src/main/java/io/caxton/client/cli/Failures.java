@@ -2,6 +2,7 @@ package io.caxton.client.cli;
 
 import io.caxton.client.CaxtonException;
 import io.caxton.client.cli.call.ClientCommand;
+import io.caxton.client.codec.UnreadablePayload;
 import io.caxton.client.console.CommandFailure;
 import io.caxton.client.console.ExitCode;
 import io.caxton.client.console.Json;
@@ -36,6 +37,15 @@ final class Failures implements IExecutionExceptionHandler {
         exitCode = failure.exitCode();
         error.put("message", failure.getMessage());
         error.put("advice", failure.advice());
+      }
+      case UnreadablePayload failure -> {
+        exitCode = ExitCode.FAILED;
+        error.put("message", failure.getMessage());
+        error.put("advice", "");
+      }
+      case CompletionException wrapped
+          when wrapped.getCause() instanceof UnreadablePayload cause -> {
+        return handleExecutionException(cause, command, parsed);
       }
       case IOException failure -> {
         exitCode = ExitCode.FAILED;

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.caxton.text.Envelope;
 import io.caxton.text.Traceparent;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -53,6 +54,9 @@ public final class ProtoJson {
     into.put(field.getName(), value(field, value));
     if (value instanceof ByteString bytes && !bytes.isEmpty() && bytes.isValidUtf8()) {
       into.put(field.getName() + "_text", bytes.toStringUtf8());
+    }
+    if (value instanceof ByteString bytes && Envelope.shown(bytes).isPresent()) {
+      into.put(field.getName() + "_encrypted", true);
     }
     if (field.getName().equals("traceparent")) {
       into.put("trace_id", Traceparent.traceId((String) value));

@@ -1,5 +1,6 @@
 package io.caxton.client.console;
 
+import io.caxton.text.Envelope;
 import java.time.Duration;
 import java.util.Locale;
 
@@ -8,7 +9,8 @@ public final class Text {
   private Text() {}
 
   /** Backslash, newline, tab and other control characters as escapes; reversible. */
-  public static String oneLine(String text) {
+  public static String oneLine(String stored) {
+    String text = Envelope.shown(stored);
     if (text.chars().noneMatch(c -> Character.isISOControl(c) || c == '\\')) {
       return text;
     }

@@ -31,6 +31,7 @@ record Delegations(Invocation live) {
                 .map(
                     outcome ->
                         outcome.toBuilder()
+                            .setFailureBytes(live.envelopes().require(outcome.getFailureBytes()))
                             .setResult(live.references().load(outcome.getResult()))
                             .build())
                 .toList());

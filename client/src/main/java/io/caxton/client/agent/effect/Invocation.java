@@ -4,6 +4,7 @@ import com.google.common.cache.CacheBuilder;
 import io.caxton.client.agent.FinalFailure;
 import io.caxton.client.agent.RetryAfter;
 import io.caxton.client.agent.Suspended;
+import io.caxton.client.envelope.Envelopes;
 import io.caxton.client.store.References;
 import io.caxton.v1.Charge;
 import io.caxton.v1.EntryKind;
@@ -78,6 +79,10 @@ final class Invocation {
     return journal.log.references();
   }
 
+  Envelopes envelopes() {
+    return new Envelopes(references().codec());
+  }
+
   /** Reads the history on first use, because many handlers record nothing. */
   void load() {
     if (loaded) {
@@ -87,6 +92,7 @@ final class Invocation {
     try {
       if (!loaded) {
         GetRunResponse run = journal.readAll();
+        run.getEntriesList().forEach(envelopes()::require);
         long count = run.getRun().getParts();
         List<Part> parts =
             count == 0 ? List.of() : journal.log.parts(journal.subject.getTaskId(), count);

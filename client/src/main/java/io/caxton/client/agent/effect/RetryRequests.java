@@ -3,6 +3,7 @@ package io.caxton.client.agent.effect;
 import io.caxton.client.QuotaExceeded;
 import io.caxton.client.agent.FinalFailure;
 import io.caxton.client.agent.RetryAfter;
+import io.caxton.client.codec.UnreadablePayload;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -12,6 +13,7 @@ import java.util.stream.Stream;
 /** Recognizes the exceptions after which a handler runs again at a given time. */
 public final class RetryRequests {
   private static final Duration QUOTA_DELAY = Duration.ofSeconds(5);
+  private static final Duration KEY_DELAY = Duration.ofSeconds(2);
   private static final int CAUSES_MAX = 100;
 
   private RetryRequests() {}
@@ -27,6 +29,7 @@ public final class RetryRequests {
     return thrown instanceof FinalFailure
         ? Optional.empty()
         : RetryAfter.in(thrown)
+            .or(() -> unreadable(thrown).map(problem -> RetryAfter.release(KEY_DELAY, problem)))
             .map(RuntimeException.class::cast)
             .or(
                 () ->
@@ -43,5 +46,13 @@ public final class RetryRequests {
 
   static RetryAfter release(QuotaExceeded full) {
     return RetryAfter.release(full.retryDelay().orElse(QUOTA_DELAY), full.getMessage());
+  }
+
+  /** The message of an {@link UnreadablePayload} among the causes. */
+  public static Optional<String> unreadable(Throwable thrown) {
+    return causes(thrown).stream()
+        .filter(UnreadablePayload.class::isInstance)
+        .map(Throwable::getMessage)
+        .findFirst();
   }
 }

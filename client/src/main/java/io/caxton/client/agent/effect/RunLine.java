@@ -5,6 +5,7 @@ import io.caxton.client.AgentEpoch;
 import io.caxton.client.CaxtonException;
 import io.caxton.client.Fleet;
 import io.caxton.client.agent.failure.Classifier;
+import io.caxton.client.envelope.Envelopes;
 import io.caxton.client.store.References;
 import io.caxton.v1.AdvanceRunsRequest;
 import io.caxton.v1.DiscardEffectRequest;
@@ -237,7 +238,10 @@ public final class RunLine implements RunLog {
 
   @Override
   public Question question(String id) {
-    return patiently(() -> CaxtonException.join(fleet.questions().get(id)));
+    Question question = patiently(() -> CaxtonException.join(fleet.questions().get(id)));
+    new Envelopes(references().codec())
+        .require(RecordedEffect.newBuilder().setQuestion(question).build());
+    return question;
   }
 
   private List<RecordedEffect> effects(String runId) {

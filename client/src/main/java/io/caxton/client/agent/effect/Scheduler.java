@@ -2,6 +2,7 @@ package io.caxton.client.agent.effect;
 
 import io.caxton.client.agent.Suspended;
 import io.caxton.client.agent.effect.DeliveryQueue.Status;
+import io.caxton.client.codec.UnreadablePayload;
 import io.caxton.text.ReferenceText;
 import io.caxton.v1.EntryKind;
 import io.caxton.v1.RecordedEffect;
@@ -73,6 +74,12 @@ public final class Scheduler {
 
   /** Gives the operation its place. A step or effect reports itself when it is ready. */
   void settle(Operation operation, RecordedEffect entry) {
+    try {
+      live.envelopes().require(entry);
+    } catch (UnreadablePayload unreadable) {
+      fail(unreadable);
+      return;
+    }
     if (operation.kind == EntryKind.ENTRY_KIND_QUESTION && exchange.isQueued(operation.key)) {
       return; // It may be about to be asked again with other terms.
     }
@@ -90,6 +97,9 @@ public final class Scheduler {
   private void load(Operation operation, RecordedEffect entry) {
     try {
       operation.outcome = Results.loaded(live, entry);
+    } catch (UnreadablePayload unreadable) {
+      operation.failure = unreadable;
+      fail(unreadable);
     } catch (RuntimeException unreadable) {
       operation.failure = unreadable;
     }

@@ -3,6 +3,8 @@ package io.caxton.client.agent.life;
 import io.caxton.client.CaxtonException;
 import io.caxton.client.GrantListener;
 import io.caxton.client.GrantStream;
+import io.caxton.client.envelope.Envelopes;
+import io.caxton.client.envelope.PayloadFields;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.OpenGrants;
 import io.caxton.v1.StreamGrantsResponse;
@@ -147,7 +149,8 @@ final class GrantIntake {
             "runs of %s are waiting because this worker is at its concurrency limit of %d. Raise concurrency, or start more workers"
                 .formatted(agent.config().queues(), agent.config().concurrency()));
       }
-      response.getResumedList().forEach(agent.cache()::resumed);
+      var payloads = new PayloadFields(new Envelopes(agent.config().client().references().codec()));
+      response.getResumedList().forEach(outcomes -> agent.cache().resumed(outcomes, payloads));
       response.getChangedList().forEach(agent.cache()::changed);
       if (response.getRedelivered()) {
         agent.runs().redelivered(response.getGrantsList());

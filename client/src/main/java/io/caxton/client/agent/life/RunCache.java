@@ -6,6 +6,7 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.caxton.client.agent.effect.Pin;
+import io.caxton.client.envelope.PayloadFields;
 import io.caxton.v1.Grant;
 import io.caxton.v1.HeldGrant;
 import io.caxton.v1.RunOutcomes;
@@ -123,9 +124,9 @@ final class RunCache {
   }
 
   /** Precedes {@link #changed} for a run that already has a new grant. */
-  void resumed(ByteString serialized) {
+  void resumed(ByteString serialized, PayloadFields payloads) {
     try {
-      RunOutcomes outcomes = RunOutcomes.parseFrom(serialized);
+      RunOutcomes outcomes = payloads.open(RunOutcomes.parseFrom(serialized));
       Optional.ofNullable(byTask.get(outcomes.getGrant().getTaskId()))
           .ifPresent(host -> host.pushed = outcomes);
     } catch (InvalidProtocolBufferException unreadable) {

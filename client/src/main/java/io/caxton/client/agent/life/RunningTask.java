@@ -6,11 +6,14 @@ import io.caxton.client.agent.Run;
 import io.caxton.client.agent.Suspended;
 import io.caxton.client.agent.TaskContext;
 import io.caxton.client.agent.effect.LiveRun;
+import io.caxton.client.agent.effect.RetryRequests;
+import io.caxton.client.envelope.Envelopes;
 import io.caxton.client.store.References;
 import io.caxton.client.trace.CurrentTrace;
 import io.caxton.client.trace.LogContext;
 import io.caxton.client.trace.TraceParent;
 import io.caxton.client.trace.TracedRun;
+import io.caxton.text.Envelope;
 import io.caxton.v1.DocumentWrite;
 import io.caxton.v1.Grant;
 import io.caxton.v1.Label;
@@ -164,12 +167,20 @@ public final class RunningTask implements TaskContext {
     try (CurrentTrace.Scope trace =
             CurrentTrace.OF_PROGRAM.enter(grant.getTraceparent(), grant.getTracestate());
         CurrentTrace.Scope logs = LogContext.enter(taskId())) {
+      Envelopes envelopes = new Envelopes(references().codec());
+      envelopes.require(grant.getPayload());
+      envelopes.require(grant.getProgressBytes());
+      if (Envelope.isIn(grant.getPayload())) {
+        payload(); // Only its object shows whether the key is right.
+      }
       return agent.work().on(this);
     } catch (Suspended waits) {
       return live().filter(LiveRun::isReleased).isPresent()
           ? new HandlerOutcome.Released(waits.getMessage())
           : new HandlerOutcome.GivenBack(waits.getMessage());
     } catch (Throwable thrown) {
+      RetryRequests.unreadable(thrown).ifPresent(this::warn);
+
       // Handlers wrap an interrupt in all kinds of exceptions, including FinalFailure.
       HandlerOutcome outcome = cancelled() ? stopped() : TaskReport.outcomeOf(thrown, live());
       return outcome instanceof HandlerOutcome.GivenBack back

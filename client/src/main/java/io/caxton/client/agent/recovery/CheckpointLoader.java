@@ -5,6 +5,7 @@ import io.caxton.client.CaxtonException;
 import io.caxton.client.Checkpoints;
 import io.caxton.client.agent.state.Sha256;
 import io.caxton.client.agent.state.StateStore;
+import io.caxton.client.envelope.Envelopes;
 import io.caxton.client.store.References;
 import io.caxton.v1.Checkpoint;
 import io.caxton.v1.ErrorReason;
@@ -25,9 +26,11 @@ final class CheckpointLoader {
   }
 
   private final Checkpoints checkpoints;
+  private final Envelopes envelopes;
   private final Optional<StateStore> store;
 
-  CheckpointLoader(Checkpoints checkpoints, Optional<StateStore> store) {
+  CheckpointLoader(Checkpoints checkpoints, Optional<StateStore> store, References references) {
+    envelopes = new Envelopes(references.codec());
     this.checkpoints = checkpoints;
     this.store = store;
   }
@@ -41,7 +44,7 @@ final class CheckpointLoader {
 
   ByteString load(Checkpoint checkpoint) throws Damaged {
     if (checkpoint.hasReference()) {
-      return referenced(checkpoint.getReference());
+      return envelopes.open(referenced(checkpoint.getReference()));
     }
     try {
       return CaxtonException.join(

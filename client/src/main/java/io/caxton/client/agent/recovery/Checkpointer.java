@@ -11,6 +11,7 @@ import io.caxton.client.agent.state.Progress;
 import io.caxton.client.agent.state.RecoverySpeed;
 import io.caxton.client.agent.state.Sha256;
 import io.caxton.client.agent.state.Step;
+import io.caxton.client.envelope.Envelopes;
 import io.caxton.v1.Checkpoint;
 import io.caxton.v1.RecoveryPlan;
 import io.caxton.v1.StateReference;
@@ -203,13 +204,14 @@ public final class Checkpointer<S> {
       return CaxtonException.join(checkpoints.save(what, new ToldInput(bytes, config)));
     }
     String name = agent.id() + "-" + agent.epoch() + "-" + covers;
+    ByteString stored = new Envelopes(fleet.references().codec()).seal(bytes, Optional.empty());
     return CaxtonException.join(
         checkpoints.saveReference(
             what,
             StateReference.newBuilder()
-                .setUri(config.store().get().save(name, bytes))
-                .setSizeBytes(bytes.size())
-                .setSha256(Sha256.of(bytes))
+                .setUri(config.store().get().save(name, stored))
+                .setSizeBytes(stored.size())
+                .setSha256(Sha256.of(stored))
                 .build()));
   }
 

@@ -214,7 +214,9 @@ public final class Recovery<S> {
 
   /** Bytes that are whole but that the state does not understand are a fault of the code. */
   private S loaded(Checkpoint checkpoint) throws Damaged {
-    var bytes = new CheckpointLoader(fleet.checkpoints(), state.store()).load(checkpoint);
+    var bytes =
+        new CheckpointLoader(fleet.checkpoints(), state.store(), fleet.references())
+            .load(checkpoint);
     S decoded;
     try {
       decoded = state.type().decode(checkpoint.getSchemaId(), bytes);

@@ -6,12 +6,17 @@ import io.caxton.client.store.References;
 import io.caxton.text.ReferenceText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Optional;
 
 /** Keeps an agent's states where its client keeps all else that is large. */
 public record ReferencedStates(References references) implements StateStore {
   @Override
   public String save(String name, ByteString state) {
-    return references.save(state, "application/octet-stream").toStringUtf8();
+    // The state is already encrypted, because the checkpoint has the hash of the stored bytes.
+    return references
+        .withCodec(Optional.empty())
+        .save(state, "application/octet-stream")
+        .toStringUtf8();
   }
 
   @Override
@@ -22,7 +27,7 @@ public record ReferencedStates(References references) implements StateStore {
               + " StatefulAgentBuilder.store");
     }
     try {
-      return references.load(ByteString.copyFromUtf8(uri));
+      return references.loadEncrypted(ByteString.copyFromUtf8(uri));
     } catch (UncheckedIOException failed) {
       throw failed.getCause();
     }

@@ -189,6 +189,8 @@ final class MessageWorker<S> implements Runnable {
     Optional<RetryAfter> retry = RetryRequests.in(failure);
     Duration delay = retry.map(asked -> limited(asked.delay(), message)).orElse(delay(message));
     if (retry.isPresent() && !retry.get().charged()) {
+      RetryRequests.unreadable(failure)
+          .ifPresent(problem -> AgentLife.LOG.log(Level.WARNING, named(message) + ": " + problem));
       inbox.giveBack(message, delay, Inbox.Failed.NOT);
       return;
     }

@@ -8,6 +8,7 @@ import io.caxton.server.grpc.call.GrpcErrors;
 import io.caxton.server.level.FeatureGate;
 import io.caxton.state.check.ResultLimits;
 import io.caxton.state.limit.FeatureLevel;
+import io.caxton.text.Envelope;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.Levels;
 import io.caxton.v1.MultiplexerGrpc;
@@ -130,6 +131,14 @@ public final class LevelGate implements ServerInterceptor {
   }
 
   private Optional<RefusedException> checkResults(Message request, int now) {
+    // An older node would compare envelopes by their bytes, and so diverge.
+    if (now < FeatureLevel.SAFEGUARDS && Envelope.isIn(request)) {
+      return Optional.of(
+          aboveLevel(
+              "request",
+              "encrypted values need feature level 12, but the cluster is at level " + now,
+              FeatureLevel.SAFEGUARDS));
+    }
     if (now >= FeatureLevel.TABLES) {
       return Optional.empty();
     }

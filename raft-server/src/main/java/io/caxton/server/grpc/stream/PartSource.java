@@ -85,7 +85,7 @@ public final class PartSource implements SequencePump.Source<ReadPartsResponse> 
                     .addSpans(
                         PartSpan.newBuilder()
                             .setSpeaker(EARLIER_RUN)
-                            .setBytes(part.getBody().size()))
+                            .setBytes(part.getBody().size() + part.getDecryptedBytes()))
                     .build());
       }
 

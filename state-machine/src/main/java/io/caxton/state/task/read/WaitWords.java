@@ -3,6 +3,7 @@ package io.caxton.state.task.read;
 import io.caxton.state.check.Checks;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.fleet.FleetView;
+import io.caxton.text.Envelope;
 import io.caxton.v1.Budget;
 import io.caxton.v1.Question;
 import io.caxton.v1.TaskGroup;
@@ -28,7 +29,7 @@ final class WaitWords {
   private static String question(Question question) {
     return (question.getDebtor().isEmpty() ? "" : ", addressed to " + question.getDebtor())
         + ": "
-        + Checks.shown(question.getAsked().getText());
+        + Checks.shown(Envelope.shown(question.getAsked().getText()));
   }
 
   private static String group(TaskGroup group) {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.caxton.client.cli.text.Names;
 import io.caxton.client.cli.text.Sheet;
 import io.caxton.client.console.Text;
+import io.caxton.text.Envelope;
 import io.caxton.v1.Charge;
 import io.caxton.v1.EffectState;
 import io.caxton.v1.EntryKind;
@@ -178,7 +179,7 @@ record EntryText(boolean whole) {
   }
 
   String value(ByteString bytes) {
-    if (whole || bytes.size() < BYTES_NEEDED) {
+    if (whole || bytes.size() < BYTES_NEEDED || Envelope.is(bytes)) {
       return shortened(Names.bytes(bytes));
     }
     // The server may have cut the last character in two, so only the part that is shown must be
@@ -187,7 +188,8 @@ record EntryText(boolean whole) {
     return shown.indexOf('\ufffd') < 0 ? shown : "(not text)";
   }
 
-  String shortened(String text) {
+  String shortened(String stored) {
+    String text = Envelope.shown(stored);
     return whole || text.codePointCount(0, text.length()) <= CHARACTERS_MAX
         ? text
         : text.substring(0, text.offsetByCodePoints(0, CHARACTERS_MAX)) + "...";

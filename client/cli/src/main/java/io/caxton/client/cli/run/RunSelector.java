@@ -26,8 +26,11 @@ final class RunSelector {
 
   GetRunResponse read(CaxtonClient client, GetRunRequest.Builder request) {
     request.setRunId(byRunId ? id : "").setTaskId(byRunId ? "" : id).setPage(LARGEST_PAGE);
-    GetRunResponse history = CaxtonException.join(client.runs().getAll(request.build()));
     References references = client.references();
+    // Only whole values can be decrypted.
+    GetRunRequest.Builder sent =
+        references.codec().isPresent() ? request.clone().clearResultBytesMax() : request;
+    GetRunResponse history = CaxtonException.join(client.runs().getAll(sent.build()));
     if (request.getResultBytesMax() != 0 || references.aboveBytes().isEmpty()) {
       return history;
     }

@@ -7,6 +7,7 @@ import io.caxton.client.cli.text.Names;
 import io.caxton.client.cli.text.Sheet;
 import io.caxton.client.console.ExitCode;
 import io.caxton.client.console.ProtoJson;
+import io.caxton.text.Envelope;
 import io.caxton.text.Traceparent;
 import io.caxton.v1.ExplainTaskResponse;
 import io.caxton.v1.Task;
@@ -60,7 +61,7 @@ final class TaskExplain extends ClientCommand {
         .forEach(
             r ->
                 out.append("- ")
-                    .append(r.getText().replaceAll("[\\p{Cc}&&[^\\n\\t]]", "?"))
+                    .append(Envelope.shown(r.getText()).replaceAll("[\\p{Cc}&&[^\\n\\t]]", "?"))
                     .append('\n'));
     return out.append(new Sheet().traceback(task)).toString();
   }

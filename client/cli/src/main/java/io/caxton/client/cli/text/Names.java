@@ -5,6 +5,7 @@ import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import io.caxton.client.console.CommandFailure;
 import io.caxton.client.console.ExitCode;
 import io.caxton.client.console.ProtoJson;
+import io.caxton.text.Envelope;
 import io.caxton.v1.AgentState;
 import io.caxton.v1.ConversationState;
 import io.caxton.v1.Label;
@@ -114,6 +115,11 @@ public final class Names {
 
   /** Text as it is, other bytes as their number. */
   public static String bytes(ByteString bytes) {
-    return bytes.isValidUtf8() ? bytes.toStringUtf8() : "(" + bytes.size() + " bytes, not text)";
+    return Envelope.shown(bytes)
+        .orElseGet(
+            () ->
+                bytes.isValidUtf8()
+                    ? bytes.toStringUtf8()
+                    : "(" + bytes.size() + " bytes, not text)");
   }
 }

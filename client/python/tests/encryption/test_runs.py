@@ -1,0 +1,87 @@
+import base64
+from contextlib import ExitStack
+from types import SimpleNamespace
+
+import pytest
+
+from caxton import (
+    AesGcmCodec,
+    AlreadyExists,
+    App,
+    Client,
+    FinalFailure,
+    RunFailed,
+    UnreadablePayload,
+)
+from encryption.keys import keys
+
+
+@pytest.fixture
+def app_with(caxton_server):
+    with ExitStack() as clients:
+
+        def new(*ids, **options):
+            options.setdefault("payload_codec", AesGcmCodec(keys(*ids)) if ids else None)
+            return App(clients.enter_context(Client(**options)), declare_options=True)
+
+        yield new
+
+
+@pytest.mark.parametrize("text", ["small", "large" * 100], ids=["inline", "stored"])
+async def test_repeats_are_recognized_after_a_rotation(app_with, tmp_path, text):
+    for index, ids in enumerate((["1"], ["2", "1"], ["2"])):
+        function = app_with(*ids, store=tmp_path, store_above=256).remote("f")
+        handle = await function.submit(text, id="a")
+        assert await handle.signal("go", text, id="s") == (index == 0)
+    with pytest.raises(AlreadyExists):
+        await function.submit(text + "!", id="a")
+    with pytest.raises(AlreadyExists):
+        await handle.signal("go", text + "!", id="s")
+
+
+async def test_plaintext_stays_readable_and_ciphertext_needs_the_key(app_with):
+    plain, keyed = app_with().client.documents, app_with("1").client.documents
+    await plain.put("old", "a")
+    await keyed.put("new", "a")
+    assert (await keyed.get("old")).data == (await keyed.get("new")).data
+    with pytest.raises(UnreadablePayload, match="has no keys"):
+        await plain.get("new")
+
+
+async def test_values_at_the_size_limits_survive_a_codec_that_expands_them(app_with):
+    codec = SimpleNamespace(encode=lambda data, _: base64.b64encode(data), decode=base64.b64decode)
+    app, largest = app_with(payload_codec=codec), "x" * ((1 << 20) - 2)
+
+    @app.task(attempts=1)
+    async def child(run, text: str) -> str:
+        return await run.effect("pay", lambda _: text)
+
+    @app.task
+    async def parent(run) -> str:
+        run.say(largest[:300_000])
+        return await run.call("child", child, largest)
+
+    async with app.worker():
+        assert len(await (await parent.submit()).result(60)) == len(largest)
+
+
+async def test_a_resume_finds_the_nested_failure(app_with):
+    app, errors = app_with("1"), [FinalFailure("é" * 2000)]
+
+    def pay(_):
+        if errors:
+            raise errors.pop()
+
+    @app.task
+    async def order(run):
+        async def outer():
+            await run.effect("pay", pay)
+
+        await run.step("outer", outer)
+
+    async with app.worker():
+        handle = await order.submit()
+        with pytest.raises(RunFailed, match="ééé"):
+            await handle.result(60)
+        await handle.resume()
+        await handle.result(60)

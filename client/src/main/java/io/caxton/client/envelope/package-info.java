@@ -1,0 +1,2 @@
+/** Applies a payload codec to requests and responses. */
+package io.caxton.client.envelope;
