@@ -31,7 +31,8 @@ const seldom = new Map();
  */
 export async function call(address, request, key) {
   const response = await send(address, request, key);
-  return response.json();
+  // The console has no keys.
+  return JSON.parse((await response.text()).replace(/caxton-encrypted-text:[^;"]*;/g, '(encrypted)'));
 }
 
 /**

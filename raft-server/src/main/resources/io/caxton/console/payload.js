@@ -12,6 +12,9 @@ const REVOKE_DOWNLOAD_MILLIS = 60_000;
 /** @param {string} base64 */
 const toBytes = base64 => Uint8Array.from(atob(base64), character => character.charCodeAt(0));
 
+/** @param {string} base64 */
+const isEncrypted = base64 => atob(base64.slice(0, 24)).startsWith('caxton-encrypted:');
+
 /**
  * Returns null for binary data.
  *
@@ -19,6 +22,7 @@ const toBytes = base64 => Uint8Array.from(atob(base64), character => character.c
  * @param {boolean} [truncated] allows the last character to be incomplete
  */
 export function decodeText(base64, truncated = false) {
+  if (isEncrypted(base64)) return null;
   try {
     return new TextDecoder('utf-8', {fatal: true, ignoreBOM: true}).decode(toBytes(base64), {stream: truncated});
   } catch {
@@ -75,7 +79,7 @@ export function textBlock(text) {
 
 /** Shows a whole value with its size and a download button. @param {string} title @param {string} base64 */
 export function payloadBlock(title, base64) {
-  const text = decodeText(base64);
+  const text = isEncrypted(base64) ? '(encrypted)' : decodeText(base64);
   const size = plural(atob(base64).length, 'byte') + (text === null ? ' of binary data, shown as base64' : '');
   const download = () => {
     const href = URL.createObjectURL(new Blob([toBytes(base64)], {type: 'application/octet-stream'}));
@@ -88,4 +92,4 @@ export function payloadBlock(title, base64) {
 }
 
 /** Shows the beginning of a value on one line. @param {string} base64 */
-export const payloadExcerpt = base64 => h('code.excerpt', {}, decodeText(base64, true) ?? '(binary data)');
+export const payloadExcerpt = base64 => h('code.excerpt', {}, decodeText(base64, true) ?? (isEncrypted(base64) ? '(encrypted)' : '(binary data)'));

@@ -20,7 +20,7 @@ export const addressee = question => question.debtor || question.asked.approvers
 
 /** Links to the timeline of the run that asked, if there is one. @param {string} fleet @param {Question} question */
 export function askerLink(fleet, {subject, run_id}) {
-  if (!run_id) return null;
+  if (!subject) return null;
   const isMessage = subject.includes('#');
   return isMessage ? link('run', {fleet, id: run_id}, subject) : link('task', {fleet, id: subject}, subject);
 }
