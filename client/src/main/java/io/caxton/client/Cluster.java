@@ -10,6 +10,8 @@ import io.caxton.v1.ChangeMembersResponse;
 import io.caxton.v1.ClusterGrpc;
 import io.caxton.v1.GetNodeRequest;
 import io.caxton.v1.GetNodeResponse;
+import io.caxton.v1.GetScrubRequest;
+import io.caxton.v1.GetScrubResponse;
 import io.caxton.v1.IncidentsGrpc;
 import io.caxton.v1.ListIncidentsRequest;
 import io.caxton.v1.ListIncidentsResponse;
@@ -24,6 +26,8 @@ import io.caxton.v1.ReadOptions;
 import io.caxton.v1.ReferencesGrpc;
 import io.caxton.v1.ResumeClusterRequest;
 import io.caxton.v1.ResumeClusterResponse;
+import io.caxton.v1.ScrubClusterRequest;
+import io.caxton.v1.ScrubClusterResponse;
 import io.caxton.v1.TransferLeadershipRequest;
 import io.caxton.v1.TransferLeadershipResponse;
 import io.caxton.v1.VerifyReplicasRequest;
@@ -191,6 +195,30 @@ public final class Cluster {
         IncidentsGrpc.getListIncidentsMethod(),
         ListIncidentsRequest.newBuilder().setRead(read).build(),
         read);
+  }
+
+  /**
+   * Starts forcing deleted data out of every node's files, and returns the position for {@link
+   * #scrubProgress}.
+   */
+  public CompletableFuture<Long> scrub() {
+    return calls
+        .ask(
+            calls.leader(),
+            ClusterGrpc.getScrubClusterMethod(),
+            ScrubClusterRequest.getDefaultInstance(),
+            0)
+        .thenApply(ScrubClusterResponse::getPosition);
+  }
+
+  /** Every member's progress with the scrub at this position; 0 means the newest scrub. */
+  public CompletableFuture<GetScrubResponse> scrubProgress(long position) {
+    // The leader waits this long for a member that does not respond.
+    return calls.ask(
+        calls.leader(),
+        ClusterGrpc.getGetScrubMethod(),
+        GetScrubRequest.newBuilder().setPosition(position).build(),
+        Duration.ofSeconds(2).toNanos());
   }
 
   /** Marks incidents as those of a drill. */

@@ -10,7 +10,9 @@ import io.caxton.state.table.CompactionPlan;
 import io.caxton.state.table.TableLayers;
 import io.caxton.v1.SnapshotRun;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Moves the rows of all on-disk tables into files, and from file to file. Needs the state lock. */
@@ -42,6 +44,22 @@ final class Packs {
 
   List<PackPart> planCompaction(long bytesMax) {
     return CompactionPlan.of(tables(), fleets.tables().isLegacy(), bytesMax);
+  }
+
+  List<PackPart> planRewrite(SnapshotRun file, long bytesMax) {
+    return CompactionPlan.ofFile(tables(), file, bytesMax);
+  }
+
+  /** Counts by file, because a segment whose rows were all deleted is no longer listed. */
+  List<SnapshotRun> filesWithDeletedRows() {
+    Map<SnapshotRun, Long> live = new LinkedHashMap<>();
+    for (TableLayers<?> table : tables()) {
+      table
+          .segments()
+          .forEach(
+              segment -> live.merge(segment.freeze().file(), (long) segment.live(), Long::sum));
+    }
+    return live.keySet().stream().filter(file -> live.get(file) != file.getEntries()).toList();
   }
 
   void compacted(List<PackPart> parts, List<PackSection> sections) {

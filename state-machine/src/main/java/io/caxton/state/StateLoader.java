@@ -125,6 +125,7 @@ public final class StateLoader implements SnapshotSink {
     stores.replica.progress().load(manifest.getHeader());
     machine = new StateMachine(stores);
     machine.rebuild();
+    machine.scrubbed(manifest.getScrubbedPosition());
   }
 
   public SnapshotManifest manifest() {

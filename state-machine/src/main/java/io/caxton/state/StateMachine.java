@@ -42,6 +42,7 @@ import io.caxton.v1.Criticality;
 import io.caxton.v1.Quota;
 import io.caxton.v1.Record;
 import io.caxton.v1.Reply;
+import io.caxton.v1.ScrubState;
 import io.caxton.v1.SnapshotRun;
 import io.caxton.v1.Sweep;
 import io.caxton.v1.Task;
@@ -73,6 +74,10 @@ public final class StateMachine {
   // The position from which the tables count their changes.
   private long changedSince;
 
+  // These describe this node's files and are not replicated.
+  private long flushedScrubPosition;
+  private long scrubbedPosition;
+
   /** An empty state at position 0. */
   public StateMachine(Limits limits) {
     this(new Stores(limits));
@@ -92,6 +97,8 @@ public final class StateMachine {
   void rebuild() {
     upkeep.rebuild();
     stores.sessions.rebuild();
+    stores.scrubs.schedule();
+    flushedScrubPosition = scrub().getPreparedPosition();
     stores.replica.output().begin();
     stores.replica.feed().restart(stores.replica.progress().position());
     stores.replica.feed().restored(stores.replica.progress().restoredPosition());
@@ -201,12 +208,42 @@ public final class StateMachine {
             stores.sessions.rows().takeChanges(), stores.sessions.outcomes().takeChanges(), fleets),
         since,
         stores.replica.bodies(),
-        frozenPacks);
+        frozenPacks,
+        scrubbedPosition);
   }
 
   /** The snapshot is durable: the packed rows that only the memory had leave it. Once. */
   public void packed(SnapshotView view, List<PackSection> sections) {
     packs.flushed(view.packs(), sections);
+    flushedScrubPosition = view.header().getScrub().getPreparedPosition();
+  }
+
+  public ScrubState scrub() {
+    return stores.replica.progress().scrub();
+  }
+
+  /** No later snapshot writes a row or body that was deleted before this position. */
+  public long flushedScrubPosition() {
+    return flushedScrubPosition;
+  }
+
+  /** The packs and body files in use have nothing that was deleted before this position. */
+  public long scrubbedPosition() {
+    return scrubbedPosition;
+  }
+
+  public void scrubbed(long position) {
+    scrubbedPosition = position;
+  }
+
+  /** The table files in use that also have deleted or replaced rows. */
+  public List<SnapshotRun> filesWithDeletedRows() {
+    return packs.filesWithDeletedRows();
+  }
+
+  /** Plans a compaction of all live rows of one file; empty if they exceed this size. */
+  public List<PackPart> planRewrite(SnapshotRun file, long bytesMax) {
+    return packs.planRewrite(file, bytesMax);
   }
 
   /** The rows that are worth rewriting into one file of at most this size. One plan at a time. */

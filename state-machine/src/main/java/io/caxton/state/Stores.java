@@ -37,6 +37,7 @@ import java.util.List;
 final class Stores {
   final Replica replica;
   final Sessions sessions;
+  final ScrubRoom scrubs;
   final QuotaRoom quotas;
   final QueueStore queues;
   final TaskStore tasks;
@@ -66,6 +67,7 @@ final class Stores {
   Stores(Limits limits) {
     replica = new Replica(limits);
     sessions = new Sessions(replica);
+    scrubs = new ScrubRoom(replica, sessions);
     quotas = new QuotaRoom(replica, Commands.kinds());
     queues = new QueueStore(replica);
     tasks = new TaskStore(replica, queues);

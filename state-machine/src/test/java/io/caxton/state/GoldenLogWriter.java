@@ -61,6 +61,7 @@ final class GoldenLogWriter {
     toBeRefused.remove(Command.RequestCase.RECORD_INCIDENT);
     toBeRefused.remove(Command.RequestCase.DEGRADE);
     toBeRefused.remove(Command.RequestCase.RECORD_AUDIT);
+    toBeRefused.remove(Command.RequestCase.SCRUB_CLUSTER);
     toBeRefused.remove(Command.RequestCase.NOTE_DRILL);
     toBeRefused.remove(Command.RequestCase.RESUME_CLUSTER);
     toBeRefused.remove(Command.RequestCase.MERGE_APART);

@@ -83,6 +83,21 @@ public interface Consensus extends AutoCloseable {
    */
   CompletableFuture<Void> recordAddresses();
 
+  /** What remains to be done before some entries are in no file of the log. */
+  enum Purge {
+    NEEDS_FULL_SEGMENT,
+    NEEDS_SNAPSHOTS,
+    DONE
+  }
+
+  /**
+   * Stops keeping the entries up to this index for lagging members. Snapshots still decide when
+   * they are deleted. Waits for the disk; call it until it is done.
+   */
+  default Purge purgeThrough(long index) throws IOException {
+    return Purge.DONE;
+  }
+
   /** Asks for a snapshot now; completes with its position when it is durable. */
   CompletableFuture<LogPosition> takeSnapshot();
 

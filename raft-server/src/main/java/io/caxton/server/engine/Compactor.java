@@ -12,7 +12,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -50,6 +53,12 @@ public final class Compactor {
 
   // Guarded by the state lock. Null while no state can be trusted.
   private StateMachine machine;
+  private ScrubPlan scrub;
+
+  private volatile Rewrite rewrite = new Rewrite(0, false, "");
+
+  /** How far a scrub has rewritten the files, and what it waits for. */
+  public record Rewrite(long remainingBytes, boolean needsSnapshot, String obstacle) {}
 
   private volatile long retryAtNanos = System.nanoTime();
 
@@ -72,6 +81,7 @@ public final class Compactor {
   /** Switches to another state; under the state lock. */
   void use(StateMachine current) {
     machine = current;
+    scrub = new ScrubPlan(current);
     store.forgetMerged();
   }
 
@@ -83,6 +93,17 @@ public final class Compactor {
   /** The table files written since this node started. */
   public long compactions() {
     return compactions.get();
+  }
+
+  public Rewrite rewrite() {
+    return rewrite;
+  }
+
+  /** Runs the work while no compaction is running, and waits for it. */
+  public void runExclusively(Callable<?> work) throws InterruptedException, ExecutionException {
+    FutureTask<?> task = new FutureTask<>(work);
+    worker.execute(task);
+    task.get();
   }
 
   boolean isDiskScarce() {
@@ -108,6 +129,7 @@ public final class Compactor {
       } while (System.nanoTime() - retryAtNanos >= 0 && step());
     } catch (IOException | UncheckedIOException e) {
       retryAtNanos = System.nanoTime() + RETRY_NANOS;
+      rewrite = new Rewrite(rewrite.remainingBytes(), false, "compaction failed: " + e);
       LOG.warn(
           "compaction failed and will be retried; the existing files stay in use: {}",
           e.toString());
@@ -143,7 +165,58 @@ public final class Compactor {
       disk.look();
     }
     mergeBodies(state, bodies);
-    return !plan.isEmpty();
+    return scrubStep() || !plan.isEmpty();
+  }
+
+  /** Rewrites one pack, or all body files, for a scrub. Returns whether it did. */
+  private boolean scrubStep() throws IOException, InterruptedException {
+    StateMachine state;
+    List<PackPart> pack;
+    FrozenBodies bodies;
+    long bytes;
+    long bodyBytes;
+    stateLock.lock();
+    try {
+      state = machine;
+      bytes = state == null ? 0 : scrub.update();
+      if (bytes == 0) {
+        rewrite = new Rewrite(0, false, "");
+        return false;
+      }
+      pack = scrub.nextPack(disk.spareBytes());
+      bodyBytes = scrub.bodyBytes();
+      bodies = state.freezeBodyRuns();
+    } finally {
+      stateLock.unlock();
+    }
+    if (pack.isEmpty()
+        && (bodyBytes == 0 || Math.min(bodyBytes, bodies.liveBytes()) > disk.spareBytes())) {
+      rewrite =
+          new Rewrite(
+              bytes, false, "its disk has no space for the copy of a file; free some space");
+      return false;
+    }
+    boolean needsSnapshot = pack.isEmpty() && !areListed(bodies);
+    rewrite = new Rewrite(bytes, needsSnapshot, "");
+    if (!pack.isEmpty()) {
+      compact(state, pack);
+    } else if (!needsSnapshot) {
+      SnapshotStore.MergedBodies merged = store.rewriteBodies(bodies, pacer);
+      install(
+          state,
+          () -> {
+            state.bodiesMerged(merged.inputs(), merged.output());
+            scrub.bodiesRewritten();
+          });
+    }
+    return !needsSnapshot;
+  }
+
+  /**
+   * A merged file is kept until a snapshot lists it, so it must not be merged again before that.
+   */
+  private boolean areListed(FrozenBodies bodies) {
+    return bodies.runs().stream().allMatch(run -> store.runFile(run.run().getName()).isPresent());
   }
 
   /**
@@ -179,8 +252,7 @@ public final class Compactor {
 
   private void mergeBodies(StateMachine state, FrozenBodies bodies)
       throws IOException, InterruptedException {
-    // A merged file is kept until a snapshot lists it, so it must not be merged again before that.
-    if (bodies.runs().stream().allMatch(run -> store.runFile(run.run().getName()).isPresent())) {
+    if (areListed(bodies)) {
       store
           .mergeBodies(bodies, disk.spareBytes(), pacer)
           .ifPresent(

@@ -299,6 +299,23 @@ public final class Engine implements Replicated {
     }
   }
 
+  /** Begins a snapshot if the log has advanced since the newest one. */
+  public void snapshotIfAdvanced() {
+    stateLock.lock();
+    try {
+      if (!inDoubt
+          && snapshots.newest().map(file -> file.at().index() < applied.index()).orElse(true)) {
+        snapshots.begin(applied, machine);
+      }
+    } finally {
+      stateLock.unlock();
+    }
+  }
+
+  public Compactor compactor() {
+    return snapshots.compactor();
+  }
+
   public FileUsage fileUsage() {
     return snapshots.usage();
   }

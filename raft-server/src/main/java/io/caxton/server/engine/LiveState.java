@@ -9,6 +9,7 @@ import io.caxton.v1.Criticality;
 import io.caxton.v1.GetTaskResponse;
 import io.caxton.v1.Quota;
 import io.caxton.v1.ReadInfo;
+import io.caxton.v1.ScrubState;
 import io.caxton.v1.Sweep;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -104,6 +105,15 @@ public final class LiveState
     return quotas.getOrDefault(fleet, Quota.getDefaultInstance()).getStoredBytes() == 0
         ? 0
         : ask(StateMachine::freeze).fleet(fleet).storedBytes();
+  }
+
+  public ScrubState scrub() {
+    return ask(StateMachine::scrub);
+  }
+
+  /** See {@link StateMachine#scrubbedPosition}. */
+  public long scrubbedPosition() {
+    return ask(StateMachine::scrubbedPosition);
   }
 
   /** About what of the heap the state takes. */

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 public final class Snapshots {
   private static final Logger LOG = LoggerFactory.getLogger(Snapshots.class);
 
-  private static final int KEPT = 2;
+  public static final int KEPT = 2;
 
   /** Bodies that no snapshot has are on the heap: also a start must not gather many of them. */
   private static final int BODY_FACTOR = 2;

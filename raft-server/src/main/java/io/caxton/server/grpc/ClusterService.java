@@ -12,6 +12,7 @@ import io.caxton.server.grpc.call.UnaryReplies;
 import io.caxton.server.grpc.call.Writes;
 import io.caxton.server.level.LevelRaiser;
 import io.caxton.server.peer.PeerViews;
+import io.caxton.server.scrub.ScrubReport;
 import io.caxton.server.verify.FilesCheck;
 import io.caxton.server.verify.ReplicaCheck;
 import io.caxton.state.request.ClusterChecks;
@@ -30,6 +31,8 @@ import io.caxton.v1.GetDigestRequest;
 import io.caxton.v1.GetDigestResponse;
 import io.caxton.v1.GetNodeRequest;
 import io.caxton.v1.GetNodeResponse;
+import io.caxton.v1.GetScrubRequest;
+import io.caxton.v1.GetScrubResponse;
 import io.caxton.v1.GetStatusRequest;
 import io.caxton.v1.GetStatusResponse;
 import io.caxton.v1.MemberStatus;
@@ -111,6 +114,18 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
   @Override
   public void getStatus(GetStatusRequest request, StreamObserver<GetStatusResponse> call) {
     UnaryReplies.send(call, () -> CompletableFuture.supplyAsync(this::status, blocking));
+  }
+
+  @Override
+  public void getScrub(GetScrubRequest request, StreamObserver<GetScrubResponse> call) {
+    UnaryReplies.send(
+        call,
+        () -> {
+          leader();
+          return CompletableFuture.supplyAsync(
+              () -> ScrubReport.of(request, views.newest().header().getScrub(), status()),
+              blocking);
+        });
   }
 
   private GetStatusResponse status() {

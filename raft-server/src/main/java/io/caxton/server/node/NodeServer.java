@@ -47,6 +47,8 @@ import io.caxton.server.peer.PeerSnapshots;
 import io.caxton.server.peer.PeerViews;
 import io.caxton.server.propose.Proposer;
 import io.caxton.server.read.ReadBarrier;
+import io.caxton.server.scrub.LocalScrub;
+import io.caxton.server.scrub.ScrubEntries;
 import io.caxton.server.trace.TaskTraces;
 import io.caxton.server.verify.FileReplacement;
 import io.caxton.server.verify.FilesCheck;
@@ -84,6 +86,8 @@ public final class NodeServer implements AutoCloseable {
   private final Lookouts lookouts;
   private final StateRebuild rebuild;
   private final Scrubber scrubber;
+  private final LocalScrub localScrub;
+  private final ScrubEntries scrubEntries;
   private final FileReplacement replacement;
   private final GrpcServer grpc;
   private final Optional<CertificateWatch> certificates;
@@ -116,6 +120,8 @@ public final class NodeServer implements AutoCloseable {
     housekeeping.start();
     access.start();
     scrubber.start(replacement);
+    localScrub.start();
+    scrubEntries.start();
     started = true;
   }
 
@@ -187,6 +193,7 @@ public final class NodeServer implements AutoCloseable {
             new GrpcMemberDigests(channels, storage::clusterKey),
             command -> proposer.propose(command, Priority.FINISHING),
             threads.blocking());
+    localScrub = storage.localScrub(engine, consensus, peerSnapshots, this::ready);
     NodeDescription description =
         new NodeDescription(
             selfId,
@@ -195,8 +202,11 @@ public final class NodeServer implements AutoCloseable {
             engine,
             leader.leadership(),
             digests,
+            localScrub,
             this::ready,
             wallClock);
+    scrubEntries =
+        new ScrubEntries(localScrub, description::get, new PeerViews(channels), proposer);
     Apart apart =
         storage.apart(
             consensus, engine, channels, stateMemory, threads.blocking(), wallClock, () -> closing);
@@ -385,6 +395,8 @@ public final class NodeServer implements AutoCloseable {
     access.close();
     members.close();
     scrubber.close();
+    localScrub.close();
+    scrubEntries.close();
     rebuild.close();
     engine.close();
     api.close();

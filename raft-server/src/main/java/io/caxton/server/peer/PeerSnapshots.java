@@ -151,6 +151,11 @@ public final class PeerSnapshots implements SnapshotFetcher, SnapshotFiles {
     }
   }
 
+  /** Calls {@link SnapshotStore#deleteLeftovers} while no fetch is running. */
+  public synchronized void deleteLeftovers(int newestCount) throws IOException {
+    store.deleteLeftovers(newestCount);
+  }
+
   private interface Transfer {
     void run(SnapshotManifest manifest, List<SnapshotRun> missing, NodeAddress peer)
         throws IOException;

@@ -188,6 +188,11 @@ public final class RatisConsensus implements Consensus {
   }
 
   @Override
+  public Purge purgeThrough(long index) throws IOException {
+    return started().machine().purgeThrough(index);
+  }
+
+  @Override
   public void snapshotReady() {
     RatisNode started = node;
     if (started != null) {

@@ -1,6 +1,7 @@
 package io.caxton.server.ratis;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.caxton.server.consensus.Consensus;
 import io.caxton.server.consensus.Halt;
 import io.caxton.server.consensus.LogPosition;
 import io.caxton.server.consensus.Proposal;
@@ -11,6 +12,7 @@ import io.caxton.server.ratis.disk.LogFiles;
 import io.caxton.server.ratis.disk.MembershipFile;
 import io.caxton.server.ratis.disk.VoteGate;
 import io.caxton.server.ratis.leader.RoleEvents;
+import io.caxton.server.ratis.snapshot.ForcedPurge;
 import io.caxton.server.ratis.snapshot.SnapshotInstaller;
 import io.caxton.server.ratis.snapshot.SnapshotTaker;
 import io.caxton.server.ratis.submit.Submission;
@@ -54,6 +56,7 @@ final class RatisStateMachine extends BaseStateMachine {
   private final Replicated replicated;
   private final SnapshotInstaller snapshots;
   private final SnapshotTaker taker;
+  private final ForcedPurge forcedPurge = new ForcedPurge();
   private final RoleEvents leadership;
   private final DurableVotes votes;
   private final VoteGate gate;
@@ -254,11 +257,15 @@ final class RatisStateMachine extends BaseStateMachine {
   public long takeSnapshot() throws IOException {
     snapshots.settle();
     long held = options.hold().purgeableIndex(new LogFiles(current), division().getCommitInfos());
-    long purgeable = taker.onApplyThread(applied(), held);
+    long purgeable = taker.onApplyThread(applied(), Math.max(held, forcedPurge.index()));
     if (purgeable >= 0) {
       DirectorySync.fsync(current);
     }
     return purgeable;
+  }
+
+  Consensus.Purge purgeThrough(long index) throws IOException {
+    return forcedPurge.through(new LogFiles(current), index);
   }
 
   /**

@@ -64,6 +64,13 @@ public final class Feed {
     publish();
   }
 
+  /** Drops the changes up to and including this position. Writer. */
+  public void dropThrough(long last) {
+    while (ring.size() > 0 && ring.positionOf(ring.first()) <= last) {
+      dropFirst();
+    }
+  }
+
   /** The state went on here when it came from a backup. Writer. */
   public void restored(long at) {
     restoredPosition.setRelease(at);

@@ -8,6 +8,7 @@ import io.caxton.v1.Degradation;
 import io.caxton.v1.IncidentLog;
 import io.caxton.v1.Record;
 import io.caxton.v1.RestoreTerms;
+import io.caxton.v1.ScrubState;
 import io.caxton.v1.StateHeader;
 import io.caxton.v1.StateHeader.Discards;
 import io.caxton.v1.VersionVector;
@@ -47,6 +48,7 @@ public final class Progress {
   private IncidentLog incidents = IncidentLog.getDefaultInstance();
   private Degradation degradation = Degradation.getDefaultInstance();
   private RestoreTerms restoreTerms = RestoreTerms.getDefaultInstance();
+  private ScrubState scrub = ScrubState.getDefaultInstance();
   private Discards discards = Discards.getDefaultInstance();
   private VersionVector merged = VersionVector.getDefaultInstance();
 
@@ -68,6 +70,7 @@ public final class Progress {
     degradation = header.getDegradation();
     merged = header.getMerged();
     discards = header.getDiscards();
+    scrub = header.getScrub();
     restoreTerms = header.getRestore();
     accessEnabled = header.getAccessEnabled();
   }
@@ -86,6 +89,9 @@ public final class Progress {
     }
     if (restoreTerms.getSerializedSize() > 0) {
       header.setRestore(restoreTerms);
+    }
+    if (scrub.getRequestedPosition() > 0) {
+      header.setScrub(scrub);
     }
     if (isDegraded()) {
       header.setDegradation(degradation);
@@ -235,6 +241,14 @@ public final class Progress {
   /** Whether a queue or an agent of this criticality has to wait now. */
   public boolean holdsBack(Criticality criticality) {
     return restoreTerms.getPaused() || (criticality == Criticality.CRITICALITY_LOW && isDegraded());
+  }
+
+  public ScrubState scrub() {
+    return scrub;
+  }
+
+  public void scrub(ScrubState now) {
+    scrub = now;
   }
 
   public RestoreTerms restoreTerms() {

@@ -96,12 +96,8 @@ public final class DedupGate {
       if (outcome.getFingerprint() != call.getKeyedFingerprint()) {
         return new Refuse(mismatch(call.getSequence()));
       }
-      try {
-        Reply reply = Reply.parseFrom(outcome.getKeyedReply());
-        return reply.hasRemainder() ? new ExecuteKeyed(key, reply) : new Replay(reply);
-      } catch (InvalidProtocolBufferException e) {
-        throw new IllegalStateException("a stored reply cannot be parsed", e);
-      }
+      Reply reply = keyedReply(outcome);
+      return reply.hasRemainder() ? new ExecuteKeyed(key, reply) : new Replay(reply);
     }
     if (sessions.hasSession(key)) {
       // The gateway then repeats the request in that session, which may hold its outcome.
@@ -116,6 +112,14 @@ public final class DedupGate {
                 "the cluster holds its limit of "
                     + IdempotencyKeys.OUTCOMES_MAX
                     + " recent idempotency keys: retry later, and put more items in each request"));
+  }
+
+  static Reply keyedReply(Outcome outcome) {
+    try {
+      return Reply.parseFrom(outcome.getKeyedReply());
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException("a stored reply cannot be parsed", e);
+    }
   }
 
   private boolean repeats(Call call, OutcomeKey key) {
@@ -140,6 +144,7 @@ public final class DedupGate {
             Outcome.newBuilder()
                 .setFingerprint(fingerprint)
                 .setKeyedReply(reply.toByteString())
+                .setPosition(position())
                 .setUsedTick(replica.progress().tick())
                 .build());
   }
@@ -149,7 +154,15 @@ public final class DedupGate {
     sessions.store(
         session,
         sequence,
-        Outcome.newBuilder().setFingerprint(fingerprint).setReply(reply).build());
+        Outcome.newBuilder()
+            .setFingerprint(fingerprint)
+            .setReply(reply)
+            .setPosition(position())
+            .build());
+  }
+
+  private long position() {
+    return replica.progress().hasSafeguards() ? replica.progress().position() : 0;
   }
 
   static Refusal sessionExpired(long sessionId) {

@@ -7,7 +7,9 @@ import io.caxton.state.time.Timer;
 import io.caxton.state.time.TimerHeap;
 import io.caxton.state.view.OutcomeKey;
 import io.caxton.v1.Outcome;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.TreeSet;
 
 /**
@@ -70,6 +72,20 @@ final class KeyedOutcomes {
     outcomes.remove(uses.pollFirst().key());
     schedule();
     return true;
+  }
+
+  /** The keys that share the earliest last use at or after this tick. */
+  List<OutcomeKey> firstUsedFrom(long tick) {
+    Use first = uses.ceiling(lowest(tick));
+    List<OutcomeKey> keys = new ArrayList<>();
+    if (first != null) {
+      uses.subSet(first, lowest(first.tick() + 1)).forEach(use -> keys.add(use.key()));
+    }
+    return keys;
+  }
+
+  private static Use lowest(long tick) {
+    return new Use(tick, new OutcomeKey(Long.MIN_VALUE, Long.MIN_VALUE));
   }
 
   void clear() {

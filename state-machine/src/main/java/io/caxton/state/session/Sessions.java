@@ -14,6 +14,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeSet;
 
 /** The sessions and the outcomes that their clients may still ask for. */
 public final class Sessions {
@@ -39,6 +42,7 @@ public final class Sessions {
   private final Table<Long, Session> rows = new Table<>();
   private final Table<OutcomeKey, Outcome> outcomes = new Table<>();
   private final Map<Long, SessionState> states = new HashMap<>();
+  private final NavigableSet<Long> ids = new TreeSet<>();
   private final List<SessionState> touched = new ArrayList<>();
 
   /** By the tick at which the session expires; tie: its id. */
@@ -91,7 +95,13 @@ public final class Sessions {
 
   private void add(SessionState session) {
     states.put(session.id(), session);
+    ids.add(session.id());
     count(session, 1);
+  }
+
+  /** The session with this id or the next higher one. */
+  Optional<SessionState> from(long id) {
+    return Optional.ofNullable(ids.ceiling(id)).map(states::get);
   }
 
   /** Null if it is unknown. */
@@ -138,6 +148,7 @@ public final class Sessions {
   void close(SessionState session) {
     trim(session, session.highestSequence + 1);
     states.remove(session.id());
+    ids.remove(session.id());
     count(session, -1);
     expiries.clear(session);
     touch(session);

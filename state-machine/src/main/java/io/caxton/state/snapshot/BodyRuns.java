@@ -82,6 +82,11 @@ final class BodyRuns {
     }
     String name = runs.getLast().getName().substring(0, NAME.length() + 1 + INDEX_DIGITS);
     SnapshotRun run = NewRuns.named(written.get(), name);
+    if (runs.contains(run)) {
+      // Nothing in it was deleted, and it is already in use under this name.
+      files.disk().delete(written.get().temporary());
+      return Optional.of(inputs.get(runs.indexOf(run)));
+    }
     files.publishHeld(written.get().temporary(), run);
     return Optional.of(files.bodies(run));
   }

@@ -93,7 +93,9 @@ final class ReusedRuns {
    */
   private IOException quarantine(Path file, DamagedFileException cause) throws IOException {
     if (Files.exists(file)) {
-      files.disk().rename(file, file.resolveSibling(file.getFileName() + ".corrupt"));
+      files
+          .disk()
+          .rename(file, file.resolveSibling(file.getFileName() + SnapshotFiles.CORRUPT_SUFFIX));
       files.disk().syncDirectory(files.directory());
     }
     return new IOException(

@@ -28,6 +28,7 @@ import java.util.stream.Stream;
 /** The folder of the snapshots: names in it, and how they become durable and go. */
 final class SnapshotFiles {
   static final String RUN_SUFFIX = ".run";
+  static final String CORRUPT_SUFFIX = ".corrupt";
   private static final String TEMPORARY_SUFFIX = ".tmp";
 
   /** Of 8 KiB each; files of releases without secondary indexes have 32 KiB pages. */
@@ -230,6 +231,16 @@ final class SnapshotFiles {
     }
   }
 
+  /** No file may be in the making. */
+  void deleteLeftovers() throws IOException {
+    deleteTemporaries();
+    for (Path file : list(CORRUPT_SUFFIX)) {
+      disk.delete(file);
+    }
+    open.deleteOrphanedParity(directory);
+    disk.syncDirectory(directory);
+  }
+
   void readManifests() throws IOException {
     for (Path file : list(ManifestFile.SUFFIX)) {
       try {
@@ -248,7 +259,7 @@ final class SnapshotFiles {
   }
 
   /** Manifests go first, durably: none may ever come back without its runs. */
-  void retain(int newestCount) throws IOException {
+  synchronized void retain(int newestCount) throws IOException {
     List<String> forgotten = catalogue.forgetAllBut(newestCount);
     for (String name : forgotten) {
       disk.delete(directory.resolve(name));

@@ -34,4 +34,9 @@ public interface SnapshotSource {
   default FrozenPacks packs() {
     return FrozenPacks.none();
   }
+
+  /** The packs and body files have nothing that was deleted before this position. */
+  default long scrubbedPosition() {
+    return 0;
+  }
 }

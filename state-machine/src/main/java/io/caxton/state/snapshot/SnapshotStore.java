@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -45,6 +46,9 @@ public final class SnapshotStore {
   private final ReusedRuns reused;
   private final SnapshotReader reader;
   private final Object publishing = new Object();
+
+  /** The lowest scrubbed position of the snapshots whose fetch may have left files here. */
+  private final AtomicLong fetchedScrub = new AtomicLong(Long.MAX_VALUE);
 
   private SnapshotStore(SnapshotFiles files, RunLayout layout) {
     this.files = files;
@@ -259,6 +263,46 @@ public final class SnapshotStore {
     }
   }
 
+  /** Rewrites all runs of bodies as one, whether or not that pays. A snapshot must name each. */
+  public MergedBodies rewriteBodies(FrozenBodies bodies, Pacer pacer)
+      throws IOException, InterruptedException {
+    return new MergedBodies(
+        bodies.runs(), new BodyRuns(files, layout, pacer).merge(bodies.runs(), bodies.liveness()));
+  }
+
+  /**
+   * The lowest scrubbed position of this many of the newest snapshots; 0 if there are fewer than
+   * two.
+   */
+  public long scrubbedPosition(int newestCount) {
+    List<SnapshotManifest> all = catalogue.newestFirst();
+    return all.size() < 2
+        ? 0
+        : all.stream()
+            .limit(newestCount)
+            .mapToLong(SnapshotManifest::getScrubbedPosition)
+            .min()
+            .orElse(0);
+  }
+
+  /** The lowest scrubbed position of what was fetched since {@link #deleteLeftovers}. */
+  public long fetchedScrubPosition() {
+    return fetchedScrub.get();
+  }
+
+  /**
+   * Durably deletes unused, partial and quarantined files, and their parity. No fetch or compaction
+   * may be running.
+   */
+  public void deleteLeftovers(int newestCount) throws IOException {
+    synchronized (publishing) {
+      abandonFetch();
+      files.retain(newestCount);
+      files.deleteLeftovers();
+      fetchedScrub.set(Long.MAX_VALUE);
+    }
+  }
+
   /** The newest snapshot of which every byte is as it was written. */
   public Whole<SnapshotManifest> newestWhole() throws IOException {
     return reader.newestWhole();
@@ -278,11 +322,13 @@ public final class SnapshotStore {
    * snapshot.
    */
   public List<SnapshotRun> missing(SnapshotManifest manifest) throws IOException {
+    fetchedScrub.accumulateAndGet(manifest.getScrubbedPosition(), Math::min);
     return missing.byEveryByte(manifest);
   }
 
   /** As {@link #missing}, without reading again what is in use or was read for an earlier try. */
   public List<SnapshotRun> missingAsKnown(SnapshotManifest manifest) throws IOException {
+    fetchedScrub.accumulateAndGet(manifest.getScrubbedPosition(), Math::min);
     return missing.byWhatIsKnown(manifest);
   }
 

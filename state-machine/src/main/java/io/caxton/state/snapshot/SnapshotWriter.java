@@ -57,6 +57,7 @@ final class SnapshotWriter {
             .setIndex(index)
             .setHeader(source.header())
             .addAllTables(state.counts())
+            .setScrubbedPosition(source.scrubbedPosition())
             .addAllRuns(runs(index, parent))
             .addAllBodyRuns(bodies)
             .addAllPacks(packed);
@@ -66,7 +67,11 @@ final class SnapshotWriter {
 
   private List<SnapshotRun> runs(long index, Optional<SnapshotManifest> parent)
       throws IOException, InterruptedException {
-    if (parent.isPresent() && parent.get().getRunsCount() > 0 && state.changesPay()) {
+    // The base and deltas from before a scrub may have deleted rows.
+    if (parent.isPresent()
+        && parent.get().getRunsCount() > 0
+        && parent.get().getScrubbedPosition() >= source.scrubbedPosition()
+        && state.changesPay()) {
       Optional<NewRuns.Written> delta = newRuns.write("delta", state::writeChanges);
       if (delta.isEmpty()) {
         return parent.get().getRunsList();

@@ -69,6 +69,24 @@ public final class CompactionPlan {
   }
 
   /**
+   * The sections that replace one file, however little of it is deleted; empty if they do not fit.
+   */
+  public static List<PackPart> ofFile(
+      List<TableLayers<?>> tables, SnapshotRun file, long bytesMax) {
+    List<PackPart> parts = new ArrayList<>();
+    long bytes = 0;
+    for (TableLayers<?> table : tables) {
+      for (DiskSegment segment : table.segments) {
+        if (segment.freeze().file().equals(file)) {
+          parts.add(table.beginCompaction(List.of(segment)));
+          bytes += segment.freeze().liveFileBytes();
+        }
+      }
+    }
+    return bytes <= bytesMax ? parts : List.of();
+  }
+
+  /**
    * Tables and fleets share files, so one small segment can keep a large file from being deleted.
    */
   private void chooseFiles(List<TableLayers<?>> tables) {

@@ -23,9 +23,16 @@ public final class SnapshotView {
   private final BodyStore bodyStore;
   private final FrozenBodies bodies;
   private final FrozenPacks packs;
+  private final long scrubbedPosition;
 
   public SnapshotView(
-      State state, Changes changes, long changedSince, BodyStore bodyStore, FrozenPacks packs) {
+      State state,
+      Changes changes,
+      long changedSince,
+      BodyStore bodyStore,
+      FrozenPacks packs,
+      long scrubbedPosition) {
+    this.scrubbedPosition = scrubbedPosition;
     this.state = state;
     this.packs = packs;
     this.changes = changes;
@@ -81,5 +88,9 @@ public final class SnapshotView {
 
   public Changes changes() {
     return changes;
+  }
+
+  long scrubbedPosition() {
+    return scrubbedPosition;
   }
 }

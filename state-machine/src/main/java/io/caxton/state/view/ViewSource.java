@@ -34,4 +34,9 @@ record ViewSource(SnapshotView view, OptionalLong digest) implements SnapshotSou
   public FrozenPacks packs() {
     return view.packs();
   }
+
+  @Override
+  public long scrubbedPosition() {
+    return view.scrubbedPosition();
+  }
 }

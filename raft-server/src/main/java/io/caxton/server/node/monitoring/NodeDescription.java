@@ -7,6 +7,7 @@ import io.caxton.server.consensus.Replicated;
 import io.caxton.server.engine.Engine;
 import io.caxton.server.engine.Leadership;
 import io.caxton.server.engine.TakenDigests;
+import io.caxton.server.scrub.LocalScrub;
 import io.caxton.state.limit.FeatureLevel;
 import io.caxton.v1.GetNodeResponse;
 import io.caxton.v1.NodeAddress;
@@ -29,6 +30,7 @@ public final class NodeDescription {
   private final Engine engine;
   private final Leadership leadership;
   private final TakenDigests digests;
+  private final LocalScrub scrub;
   private final BooleanSupplier ready;
   private final LongSupplier wallClock;
   private final long startedNanos = System.nanoTime();
@@ -40,6 +42,7 @@ public final class NodeDescription {
       Engine engine,
       Leadership leadership,
       TakenDigests digests,
+      LocalScrub scrub,
       BooleanSupplier ready,
       LongSupplier wallClock) {
     this.nodeId = nodeId;
@@ -48,6 +51,7 @@ public final class NodeDescription {
     this.engine = engine;
     this.leadership = leadership;
     this.digests = digests;
+    this.scrub = scrub;
     this.ready = ready;
     this.wallClock = wallClock;
   }
@@ -55,8 +59,9 @@ public final class NodeDescription {
   public GetNodeResponse get() {
     ConsensusStatus status = consensus.status();
     String leaderId = status.leaderId().orElse("");
-    return GetNodeResponse.newBuilder()
-        .setNodeId(nodeId)
+    GetNodeResponse.Builder node = GetNodeResponse.newBuilder();
+    scrub.progress().ifPresent(progress -> node.setScrub(progress.toBuilder().setNodeId(nodeId)));
+    return node.setNodeId(nodeId)
         .setClusterId(clusterId)
         .setRole(status.role())
         .setTerm(status.term())

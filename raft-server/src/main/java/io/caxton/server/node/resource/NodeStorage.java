@@ -26,6 +26,7 @@ import io.caxton.server.ratis.RatisTimeouts;
 import io.caxton.server.ratis.StoppedLog;
 import io.caxton.server.ratis.peer.RatisTls;
 import io.caxton.server.ratis.snapshot.LogHold;
+import io.caxton.server.scrub.LocalScrub;
 import io.caxton.server.storage.DataDirectory;
 import io.caxton.server.storage.DataDirectoryException;
 import io.caxton.server.storage.FirstStart;
@@ -205,6 +206,18 @@ public final class NodeStorage implements AutoCloseable {
   public Scrubber scrubber() {
     return new Scrubber(
         scrub, data.scrub().resolve("progress"), config.get(Settings.SCRUB_BYTES_PER_SECOND));
+  }
+
+  public LocalScrub localScrub(
+      Engine engine, Consensus consensus, PeerSnapshots fetches, BooleanSupplier ready) {
+    return new LocalScrub(
+        engine,
+        store,
+        consensus,
+        fetches,
+        config.get(Settings.DATA_DIR).resolve("apart"),
+        data.scrub().resolve("clean"),
+        ready);
   }
 
   public SnapshotStore store() {

@@ -133,6 +133,12 @@ public final class OpenFiles {
     }
   }
 
+  public void deleteOrphanedParity(Path dataFiles) throws IOException {
+    if (repair.isPresent()) {
+      repair.get().deleteOrphans(dataFiles);
+    }
+  }
+
   /** Creates a file without a name. It occupies disk space until it is released. */
   Handle openScratch(Path path) throws IOException {
     Handle handle = new Handle(path, "rw");

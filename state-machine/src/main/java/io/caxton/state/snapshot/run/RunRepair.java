@@ -80,6 +80,10 @@ public final class RunRepair {
       unrepaired.put(file, e.damage());
       throw e;
     }
+    if (file.endsWith(run.getName()) && Files.notExists(file)) {
+      // The file was deleted during the check, which may have written its parity again.
+      deleted(file);
+    }
   }
 
   private RunFooter footer(Path file, SnapshotRun run, FileChannel channel) throws IOException {
@@ -168,7 +172,7 @@ public final class RunRepair {
       for (Path parity : all) {
         String name = parity.getFileName().toString();
         if (!Files.exists(dataFiles.resolve(name.substring(0, name.lastIndexOf('.'))))) {
-          Files.delete(parity);
+          Files.deleteIfExists(parity);
         }
       }
     }

@@ -15,6 +15,7 @@ import io.caxton.v1.FailTasksRequest;
 import io.caxton.v1.NewTask;
 import io.caxton.v1.RegisterAgentRequest;
 import io.caxton.v1.ResumeClusterRequest;
+import io.caxton.v1.ScrubClusterRequest;
 import io.caxton.v1.SubmitTasksRequest;
 import io.caxton.v1.Task;
 import io.caxton.v1.TaskChange;
@@ -67,7 +68,9 @@ record RandomRepairs(Random random, State state) {
 
   Message.Builder next() {
     if (random.nextInt(20) == 0) {
-      return ResumeClusterRequest.newBuilder();
+      return random.nextBoolean()
+          ? ResumeClusterRequest.newBuilder()
+          : ScrubClusterRequest.newBuilder();
     }
     ChangeTasksRequest request =
         ChangeTasksRequest.newBuilder()

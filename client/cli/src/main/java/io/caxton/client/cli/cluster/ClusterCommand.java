@@ -26,6 +26,7 @@ import picocli.CommandLine.Command;
       ClusterSnapshot.class,
       ClusterDigest.class,
       ClusterVerify.class,
+      ClusterScrub.class,
       ClusterAdvanceClock.class
     },
     footer = {
