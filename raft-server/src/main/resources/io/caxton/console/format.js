@@ -39,8 +39,12 @@ export const ago = wallMillis => Number(wallMillis) === 0 ? '' :
 /** When the cluster's tick was there, by the wall. @param {{tick_millis: string}} info @param {string | number} tick */
 export const wall = (info, tick) => Date.now() - (Number(info.tick_millis) - Number(tick));
 
+/** @param {string} base64 */
+export const isEncrypted = base64 => atob(base64.slice(0, 24)).startsWith('caxton-encrypted:');
+
 /** Bytes as the text that they mostly are. @param {string} base64 */
 export function text(base64) {
+  if (isEncrypted(base64)) return '(encrypted)';
   const bytes = Uint8Array.from(atob(base64), c => c.charCodeAt(0));
   try {
     return new TextDecoder('utf-8', {fatal: true}).decode(bytes);

@@ -1,6 +1,6 @@
 // Displays stored bytes: inputs, results and documents.
 import {h} from './dom.js';
-import {plural} from './format.js';
+import {isEncrypted, plural} from './format.js';
 
 /** Laying out a megabyte of text blocks the browser, so the rest is shown on request. */
 const SHOWN_CHARACTERS_MAX = 50_000;
@@ -11,9 +11,6 @@ const REVOKE_DOWNLOAD_MILLIS = 60_000;
 
 /** @param {string} base64 */
 const toBytes = base64 => Uint8Array.from(atob(base64), character => character.charCodeAt(0));
-
-/** @param {string} base64 */
-const isEncrypted = base64 => atob(base64.slice(0, 24)).startsWith('caxton-encrypted:');
 
 /**
  * Returns null for binary data.
