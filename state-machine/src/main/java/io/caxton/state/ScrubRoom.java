@@ -1,5 +1,7 @@
 package io.caxton.state;
 
+import io.caxton.state.fleet.Fleet;
+import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.frame.Audit;
 import io.caxton.state.frame.CommandKind;
 import io.caxton.state.frame.Demand;
@@ -8,6 +10,7 @@ import io.caxton.state.frame.Priority;
 import io.caxton.state.frame.Room;
 import io.caxton.state.replica.Progress;
 import io.caxton.state.replica.Replica;
+import io.caxton.state.result.Refusals;
 import io.caxton.state.session.ReplyEraser;
 import io.caxton.state.session.Sessions;
 import io.caxton.state.time.Timer;
@@ -16,6 +19,7 @@ import io.caxton.v1.Command;
 import io.caxton.v1.Reply;
 import io.caxton.v1.ScrubClusterResponse;
 import io.caxton.v1.ScrubState;
+import io.caxton.v1.StoredJob;
 import java.util.List;
 
 /**
@@ -51,6 +55,15 @@ final class ScrubRoom implements Room {
   }
 
   private Reply request() {
+    for (Fleet fleet : replica.fleets().all()) {
+      if (fleet.table(FleetTable.JOBS).freeze().values().stream().anyMatch(StoredJob::hasErased)) {
+        return Refusals.reply(
+            Refusals.inUse(
+                "fleet",
+                fleet.name(),
+                "has an unfinished erasure; repeat 'caxton run erase' there, and then scrub"));
+      }
+    }
     store(progress.scrub().toBuilder().setRequestedPosition(progress.position()));
     return Reply.newBuilder()
         .setScrubCluster(ScrubClusterResponse.newBuilder().setPosition(progress.position()))

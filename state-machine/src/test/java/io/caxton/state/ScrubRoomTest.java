@@ -100,6 +100,25 @@ class ScrubRoomTest {
   }
 
   @Test
+  void shouldNotStartBeforeAnErasureHasFinished() {
+    replica.submit("t");
+    replica.apply(
+        TestReplica.command(
+            ChangeFoundTasks.newBuilder()
+                .setChange(TaskChange.TASK_CHANGE_ERASE)
+                .setFoundPosition(replica.machine.position())
+                .addStates(TaskState.TASK_STATE_PENDING)
+                .addTaskIds("t")));
+    assertThat(
+            replica
+                .apply(TestReplica.command(ScrubClusterRequest.newBuilder()))
+                .reply()
+                .getRefusal()
+                .getMessage())
+        .contains("unfinished erasure");
+  }
+
+  @Test
   void shouldServeARequestDuringARoundWithTheNextRound() {
     long first = request();
     long second = request();

@@ -143,9 +143,7 @@ public final class Compactor {
   /** Returns whether there may be more to do. */
   private boolean step() throws IOException, InterruptedException {
     disk.look();
-    long heapBytes = Runtime.getRuntime().maxMemory();
-    long bytesMax =
-        Math.min(disk.spareBytes(), heapBytes < SMALL_HEAP_BYTES ? heapBytes / 2 : Long.MAX_VALUE);
+    long bytesMax = fileBytesMax();
     StateMachine state;
     List<PackPart> plan;
     FrozenBodies bodies;
@@ -168,6 +166,12 @@ public final class Compactor {
     return scrubStep() || !plan.isEmpty();
   }
 
+  private long fileBytesMax() {
+    long heapBytes = Runtime.getRuntime().maxMemory();
+    return Math.min(
+        disk.spareBytes(), heapBytes < SMALL_HEAP_BYTES ? heapBytes / 2 : Long.MAX_VALUE);
+  }
+
   /** Rewrites one pack, or all body files, for a scrub. Returns whether it did. */
   private boolean scrubStep() throws IOException, InterruptedException {
     StateMachine state;
@@ -183,7 +187,7 @@ public final class Compactor {
         rewrite = new Rewrite(0, false, "");
         return false;
       }
-      pack = scrub.nextPack(disk.spareBytes());
+      pack = scrub.nextPack(fileBytesMax());
       bodyBytes = scrub.bodyBytes();
       bodies = state.freezeBodyRuns();
     } finally {
@@ -193,7 +197,10 @@ public final class Compactor {
         && (bodyBytes == 0 || Math.min(bodyBytes, bodies.liveBytes()) > disk.spareBytes())) {
       rewrite =
           new Rewrite(
-              bytes, false, "its disk has no space for the copy of a file; free some space");
+              bytes,
+              false,
+              "its disk has no space for the copy of a file; free some space, or raise a heap below"
+                  + " 768 MiB");
       return false;
     }
     boolean needsSnapshot = pack.isEmpty() && !areListed(bodies);

@@ -28,6 +28,7 @@ import org.slf4j.LoggerFactory;
 public final class LocalScrub implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LocalScrub.class);
   private static final long STEP_MILLIS = 500;
+  private static final int STEPS_PER_RETRY = 60;
 
   private final Engine engine;
   private final SnapshotStore store;
@@ -44,6 +45,8 @@ public final class LocalScrub implements AutoCloseable {
    * The scrubbed snapshot through which the log is being purged. Used only by the timer's thread.
    */
   private SnapshotManifest target = SnapshotManifest.getDefaultInstance();
+
+  private int failedSteps;
 
   public LocalScrub(
       Engine engine,
@@ -157,7 +160,10 @@ public final class LocalScrub implements AutoCloseable {
   }
 
   private NodeScrub.Builder snapshot(Stage stage) {
-    engine.snapshotIfAdvanced();
+    // A failing snapshot may fill the disk that the log needs.
+    if (engine.snapshotFailures().last().isEmpty() || ++failedSteps % STEPS_PER_RETRY == 0) {
+      engine.snapshotIfAdvanced();
+    }
     return stage(stage).setObstacle(engine.snapshotFailures().last().orElse(""));
   }
 

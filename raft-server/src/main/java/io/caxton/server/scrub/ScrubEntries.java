@@ -41,6 +41,7 @@ public final class ScrubEntries implements AutoCloseable {
 
   // Used only by the timer's thread.
   private int skips;
+  private long paddedIndex;
 
   public ScrubEntries(
       LocalScrub local, Supplier<GetNodeResponse> self, PeerViews peers, Proposer proposer) {
@@ -64,6 +65,7 @@ public final class ScrubEntries implements AutoCloseable {
       skips = stages.stream().allMatch(Stage.STAGE_CLEAN::equals) ? LOOKS_SKIPPED_WHILE_CLEAN : 0;
       if (stages.contains(Stage.STAGE_CLOSING_LOG)) {
         append(PADDING_BYTES);
+        paddedIndex = self.get().getAppliedIndex();
       } else if (stages.contains(Stage.STAGE_REWRITING) || stages.contains(Stage.STAGE_DELETING)) {
         append(0);
       }
@@ -85,10 +87,17 @@ public final class ScrubEntries implements AutoCloseable {
                 member.getNodeId().equals(own.getNodeId()) ? Optional.of(own) : peers.of(member))
         .map(
             view ->
-                view.filter(GetNodeResponse::getReady)
+                view.filter(node -> canUseEntries(node, own))
                     .map(node -> node.getScrub().getStage())
                     .orElse(Stage.STAGE_UNREACHABLE))
         .toList();
+  }
+
+  /** More entries do not help a member that is blocked, or has yet to apply the last padding. */
+  private boolean canUseEntries(GetNodeResponse node, GetNodeResponse leader) {
+    return node.getReady()
+        && node.getScrub().getObstacle().isEmpty()
+        && node.getAppliedIndex() >= Math.min(paddedIndex, leader.getAppliedIndex());
   }
 
   private void append(int bytes) throws ExecutionException, InterruptedException {
