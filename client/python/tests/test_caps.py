@@ -4,7 +4,7 @@ from contextlib import suppress
 import pytest
 from waiting import until
 
-from caxton import CAPS_ONLY, App, Cap, Charge, RunFailed
+from caxton import CAPS_ONLY, App, Cap, Charge, KeyedAgent, RunFailed
 
 long = pytest.mark.long
 TEN = [Charge(CAPS_ONLY, "cents", 10)]
@@ -151,3 +151,28 @@ def test_a_task_reports_its_own_charge_across_a_wait(app):
         (handle := job.submit_sync()).result_sync(30)
         assert totals(handle) == [(3, 0, 25)]
         fails(job.options(caps=[Cap("cents", 5)]).submit_sync(), "cap")
+
+
+@long
+def test_each_call_of_a_keyed_method_has_its_own_cap(app):
+    declaring = App(app.client, declare_options=True)
+    cart = KeyedAgent(declaring, "cart", 0)
+
+    @cart.method(caps=[Cap("cents", 25)])
+    async def buy(run, state, count: int) -> int:
+        for n in range(count):
+            await run.effect(f"buy-{n}", lambda call: None, charges=TEN)
+            state.value += 1
+        return state.value
+
+    with declaring.worker():
+        assert [buy.call_sync("ann", 2) for _ in range(2)] == [2, 4]
+        fails(handle := buy.submit_sync("ann", 3), "20 of 25")
+        assert cart.state_sync("ann") == 4
+        handle.set_cap_sync("cents", 30)
+        handle.resume_sync()
+        assert (handle.result_sync(30), totals(handle)) == (7, [(30, 0, 30)])
+        asking = buy.for_key("bob").options(caps=[Cap("cents", 10, ask="ann")]).submit_sync(2)
+        asking.answer_sync(asking.question_sync(timeout=30), True)
+        assert asking.result_sync(30) == 2
+        fails(KeyedAgent(app, "cart", 0).remote("buy").submit_sync("eve", 3), "20 of 25")

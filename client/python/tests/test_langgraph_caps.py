@@ -1,5 +1,8 @@
 import asyncio
-from contextlib import suppress
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack, suppress
+from functools import partial
+from threading import Thread
 
 import pytest
 from langchain.agents import create_agent
@@ -40,11 +43,11 @@ def no_calls():
     calls.clear()
 
 
-def serve(app, cap, *nodes):
+def serve(app, cap, *nodes, **options):
     graph = StateGraph(MessagesState)
     for n, node in enumerate(nodes):
         graph.add_node(f"n{n}", node).add_edge(START, f"n{n}")
-    return serve_graph(app, graph.compile(), name="graph", caps=[cap], backoff=0)
+    return serve_graph(app, graph.compile(), name="graph", caps=[cap], backoff=0, **options)
 
 
 def spent(handle):
@@ -54,6 +57,11 @@ def spent(handle):
 
 def plain(state):
     model.invoke("[]", {"callbacks": [BaseCallbackHandler()]})
+
+
+def pooled(state):
+    with ThreadPoolExecutor() as pool:
+        pool.submit(plain, state).result()
 
 
 async def streamed(state):
@@ -107,7 +115,7 @@ def test_every_way_to_call_a_model_counts_once(app):
 
 @long
 @pytest.mark.parametrize("cached_runs", [0, 100])
-@pytest.mark.parametrize("node", [plain, streamed, in_effect])
+@pytest.mark.parametrize("node", [plain, pooled, streamed, in_effect])
 def test_parallel_nodes_suspend_until_more_is_allowed(app, caxton_server, node, cached_runs):
     graph = serve(app, Cap("tokens", 1, ask="ann"), node, node, node)
     with app.worker(cached_runs=cached_runs):
@@ -138,17 +146,128 @@ def test_repeated_and_interrupted_calls_count(app):
 
 
 @long
-def test_a_blocking_call_does_not_wait_on_the_event_loop(app):
+@pytest.mark.parametrize("call", [plain, pooled])
+def test_a_call_that_blocks_the_event_loop_cannot_wait_for_a_person(app, call):
     async def node(state):
-        model.invoke("[]")
+        for _ in range(3):
+            call(state)
 
-    graph = serve(app, Cap("tokens", 1, ask="ann"), node, node)
+    graph = serve(app, Cap("tokens", 20, ask="ann"), node)
     with app.worker():
         handle = graph.submit_sync({"messages": []})
+        with pytest.raises(RunFailed, match=r"blocks the event loop.*ainvoke"):
+            handle.result_sync(30)
+        assert len(calls) == 2
+        handle.set_cap_sync("tokens", 50)
+        handle.resume_sync()
+        assert spent(handle) == [50]
+
+
+@long
+def test_an_async_node_keeps_its_calls_while_it_waits_for_a_person(app, caxton_server):
+    async def node(state):
+        for _ in range(15):
+            await model.ainvoke("[]")
+
+    graph = serve(app, Cap("tokens", 100, ask="ann"), node)
+    with app.worker(cached_runs=0):
+        handle = graph.submit_sync({"messages": []})
         question = handle.question_sync(timeout=30)
-        assert spent(graph.options(caps=[Cap("tokens", 99)]).submit_sync({"messages": []})) == [20]
+        until_suspended(caxton_server, handle)
         handle.answer_sync(question, True)
-        assert spent(handle) == [20]
+        assert spent(handle) == [150]
+
+
+@long
+def test_a_cancelled_call_leaves_the_cap_to_its_fallback(app):
+    async def node(state):
+        await model.ainvoke("[]")
+        with suppress(TimeoutError):
+            await asyncio.wait_for(model.ainvoke("[]"), 1)
+        await graph.handle(current_run().id).set_cap("tokens", 20)
+        await model.ainvoke("[]")
+
+    graph = serve(app, Cap("tokens", 10, ask="ann"), node)
+    with app.worker():
+        assert (spent(graph.submit_sync({"messages": []})), len(calls)) == ([20], 2)
+
+
+async def guarded(state, guard=streamed):
+    await model.ainvoke("[]")
+    async for chunk in model.astream("[]"):
+        if chunk.text == "All ":
+            await guard(state)
+
+
+@long
+@pytest.mark.parametrize("guard", [streamed, charged])
+def test_a_call_inside_a_stream_loop_fails_at_the_cap(app, guard):
+    graph = serve(app, Cap("tokens", 25), partial(guarded, guard=guard))
+    with app.worker(), pytest.raises(RunFailed, match="20 of 25 tokens"):
+        graph.submit_sync({"messages": []}).result_sync(30)
+
+
+@long
+@pytest.mark.parametrize("restarts", [False, True])
+@pytest.mark.parametrize(("node", "limit"), [(guarded, 25), (lambda s: plain(s) or prompts(s), 99)])
+def test_a_stream_loop_or_batch_asks_for_more(app, caxton_server, node, limit, restarts):
+    graph = serve(app, Cap("tokens", limit, ask="ann"), node)
+    with ExitStack() as worker:
+        worker.enter_context(app.worker())
+        handle = graph.submit_sync({"messages": []})
+        question = handle.question_sync(timeout=30)
+        until_suspended(caxton_server, handle)
+        if restarts:
+            worker.close()
+            worker.enter_context(app.worker())
+        handle.answer_sync(question, True)
+        assert spent(handle) == [10 * len(calls)]
+    assert {each.state for each in handle.history_sync()} <= {"done", "failed"}
+
+
+@long
+def test_ten_open_streams_admit_another_call_and_report_their_costs(app):
+    async def node(state):
+        streams = [model.astream("[]") for _ in range(10)]
+        for stream in streams:
+            await anext(stream)
+        await model.ainvoke("[]")
+        return {"messages": [chunk.text for stream in streams async for chunk in stream]}
+
+    graph = serve(app, Cap("tokens", 10**6), node)
+    with app.worker():
+        assert spent(graph.submit_sync({"messages": []})) == [110]
+
+
+@long
+def test_a_batch_is_estimated_per_prompt(app):
+    graph = serve(app, Cap("tokens", 150), lambda s: prompts(s) or plain(s) or prompts(s))
+    with app.worker(), pytest.raises(RunFailed, match=r"130 of 150 tokens.*needs 120"):
+        graph.submit_sync({"messages": []}).result_sync(30)
+
+
+@long
+def test_calls_on_plain_threads_stop_at_the_cap(app):
+    def node(state):
+        (thread := Thread(target=plain, args=[state])).start()
+        thread.join()
+        with ThreadPoolExecutor(3) as pool:
+            list(pool.map(model.invoke, ["[]"] * 9))
+
+    graph = serve(app, Cap("tokens", 45), node)
+    with app.worker(), pytest.raises(RunFailed, match="40 of 45 tokens"):
+        graph.submit_sync({"messages": []}).result_sync(30)
+    assert len(calls) == 4
+
+
+@long
+def test_a_response_without_usage_spends_its_reservation(app):
+    def node(state):
+        ScriptedChat().invoke("[]")
+
+    graph = serve(app, Cap("cents", 100), node, units={"cents": lambda reply: 0})
+    with app.worker():
+        assert spent(graph.submit_sync({"messages": []})) == [10]
 
 
 @long

@@ -37,3 +37,20 @@ def test_a_sub_agent_stops_at_the_cap_and_resumes(app, tmp_path):
         assert handle.result_sync(30) == "done"
     assert (tmp_path / "calls").read_text() == "..."
     assert [cap.spent for cap in handle.caps_sync()] == [30, 21]
+
+
+@pytest.mark.long
+def test_a_charge_in_the_model_options_reports_its_usage(app):
+    def respond(messages, info):
+        return ModelResponse([TextPart("done")], usage=RequestUsage(input_tokens=7))
+
+    durability = CaxtonDurability(model_options={"charges": [Charge(CAPS_ONLY, "tokens", 50)]})
+    agent = Agent(FunctionModel(respond), name="agent", capabilities=[durability])
+
+    @app.task(caps=[Cap("tokens", 100)])
+    async def chat(run) -> None:
+        await agent.run("hi")
+
+    with app.worker():
+        (handle := chat.submit_sync()).result_sync(30)
+    assert [cap.spent for cap in handle.caps_sync()] == [7]

@@ -30,6 +30,7 @@ from caxton._agent_parts import joined, split
 from caxton._engine.effect_call import EffectCall
 from caxton._engine.operations import call_local
 from caxton._protocol import pb
+from caxton.charge import Charge
 from caxton.errors import EffectFailed
 from caxton.pydantic_ai import _keys
 from caxton.pydantic_ai._deps import ToolDeps
@@ -107,15 +108,18 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
         is_tool = isinstance(operation_id, ToolsetCallToolId)
         is_model = isinstance(operation_id, ModelRequestId | ModelCompactMessagesId)
         reserved = self._metering.reservations(context) if is_model and context else ()
+        measured = []
         if is_model:
             own = [*reserved, *config.get("charges", ())]
             reserved = [*reserved, *self._metering.estimates(run, own)]
+            fixed = map(Charge._make, config.get("charges", ()))
+            measured = [*reserved, *(c for c in fixed if c.unit in run._grant.capped_units)]
         key = _keys.call_key(operation_id, name, params, context)
 
         async def metered() -> object:
             payload = await body()
-            if reserved:
-                self._metering.report(current_call(), reserved, codec.load(payload))
+            if measured:
+                self._metering.report(current_call(), measured, codec.load(payload))
             return payload
 
         config = {**config, "charges": [*reserved, *config.get("charges", ())]}

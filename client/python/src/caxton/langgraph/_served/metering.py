@@ -1,10 +1,13 @@
 """Charges the model calls of a served graph to its run's spending caps."""
 
+import asyncio
 import math
+import threading
 from collections.abc import AsyncIterator, Callable, Mapping
 from contextlib import asynccontextmanager
-from contextvars import ContextVar
-from typing import Any
+from contextvars import Context, ContextVar, copy_context
+from functools import partial
+from typing import Any, cast
 from uuid import UUID
 
 from langchain_core.callbacks import BaseCallbackHandler
@@ -14,23 +17,41 @@ from langchain_core.tracers.context import register_configure_hook
 
 from caxton import _failures
 from caxton._engine.invocation import Invocation
+from caxton._engine.thread_hooks import starter
 from caxton._log import log
-from caxton._runtime import run_sync
+from caxton._runtime import Promise, run_sync
 from caxton.charge import Charge, _estimates
-from caxton.langgraph._served.reservations import Reservation, settle_interrupted
+from caxton.langgraph._served.reservations import Caller, Reservation, settle_interrupted
 
 Units = Mapping[str, Callable[[AIMessage], int]]
 
 # The names of each unit in a message's usage and in a provider's own output.
 _TOKENS = {
-    "tokens": ("total_tokens", "total_tokens"),
+    "tokens": ("total_tokens",),
     "input_tokens": ("input_tokens", "prompt_tokens"),
     "output_tokens": ("output_tokens", "completion_tokens"),
 }
 
+_meter: ContextVar["_Meter | None"] = ContextVar("caxton_meter")
+
+
+def _calling_context() -> Context:
+    """A plain thread inherits no context, so it uses that of the code that started it."""
+    own = copy_context()
+    return own if _meter in own else (starter() or own).copy()
+
+
+class _CurrentMeter:
+    def get(self) -> BaseCallbackHandler | None:
+        meter = _calling_context().get(_meter)
+        # A library's background thread outlives the run that happened to start it.
+        thread = threading.current_thread()
+        is_background = thread.daemon and hasattr(thread, "_caxton_starter")
+        return None if meter and is_background and meter._live.root.closed else meter
+
+
 # Unlike a handler in the graph's config, this one also sees a call that has its own callbacks.
-_meter: ContextVar[BaseCallbackHandler | None] = ContextVar("caxton_meter", default=None)
-register_configure_hook(_meter, inheritable=True)
+register_configure_hook(cast(Any, _CurrentMeter()), inheritable=True)
 
 
 @asynccontextmanager
@@ -52,20 +73,39 @@ class _Meter(BaseCallbackHandler):
 
     def __init__(self, live: Invocation, units: Units) -> None:
         self._live, self._units = live, units
+        self._loop = asyncio._get_running_loop()
         self._calls: dict[UUID, tuple[object, Reservation]] = {}
 
-    def on_llm_start(self, *_: Any, run_id: UUID, batch_size: int = 1, **more: Any) -> None:
+    @property
+    def on_llm_start(self) -> Callable[..., None]:
+        """For an async call, LangChain reads this in a task that is cancelled with the call."""
+        cancelled: Promise[None] = Promise()
+        if task := asyncio.current_task() if asyncio._get_running_loop() else None:
+            task.add_done_callback(lambda done: cancelled.set(None) if done.cancelled() else None)
+        caller = Caller(cancelled, None if task else self._loop)
+        in_context: Callable[..., None] = _calling_context().run
+        return partial(in_context, self._start, caller)
+
+    on_chat_model_start = on_llm_start
+
+    def _start(
+        self, caller: Caller, /, *_: Any, run_id: UUID, batch_size: int = 1, **more: Any
+    ) -> None:
         live, batch = self._live, more.get("invocation_params")
         if not (charges := _estimates(live.grant, {*_TOKENS, *self._units}, self._enclosing())):
             return
         with live.lock:
             # All prompts of one `generate` start first, so they must not wait for each other.
             shared = (each for its, each in self._calls.values() if batch_size > 1 and its is batch)
-            reservation = next(shared, None) or Reservation(live, charges, batch_size)
+            reservation = next(shared, None) or Reservation(live, charges, batch_size, caller)
             self._calls[run_id] = batch, reservation
         run_sync(reservation.wait())
 
-    on_chat_model_start = on_llm_start
+    def on_llm_new_token(self, *_: Any, run_id: UUID, **__: Any) -> None:
+        if call := self._calls.get(run_id):
+            call[1].note_chunk()
+
+    on_stream_event = on_llm_new_token
 
     def on_llm_end(self, response: LLMResult, *, run_id: UUID, **_: Any) -> None:
         if reservation := self._take(run_id):
@@ -101,9 +141,11 @@ class _Meter(BaseCallbackHandler):
                 # LangChain marks a response from its cache in this way.
                 if usage.get("total_cost") == 0:
                     spent[unit] = 0
+                elif not usage.get("total_tokens"):
+                    continue
                 elif measure := self._units.get(unit):
                     spent[unit] = max(0, math.ceil(measure(message)))
-                elif usage.get("total_tokens"):
+                else:
                     spent[unit] = int(next(usage[name] for name in _TOKENS[unit] if name in usage))
             except Exception:
                 # Failing the call would discard a response that has been paid for.

@@ -142,7 +142,7 @@ public final class RecordedModel implements ChatModel {
 
     @Override
     String encode(ChatResponse response, EffectCall.Try effect) {
-      TokenCharges.report(policy, response, effect);
+      TokenCharges.report(run, policy, response, effect);
       String id = Hashing.sha256().hashUnencodedChars(effect.idempotencyKey()).toString();
       CallOrigin own =
           new CallOrigin(

@@ -11,6 +11,7 @@ import io.caxton.v1.Charge;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -39,11 +40,14 @@ final class TokenCharges {
     return policy.charging(charges.toArray(Charge[]::new));
   }
 
-  static void report(EffectPolicy policy, ChatResponse response, EffectCall.Try effect) {
+  /** In a capped unit, a total of zero counts as no usage, which spends the reservation. */
+  static void report(Run run, EffectPolicy policy, ChatResponse response, EffectCall.Try effect) {
     for (Charge charge : policy.charges()) {
       String unit = charge.getUnit();
-      if (charge.getCapsOnly() ? COUNTS.containsKey(unit) : unit.equals("tokens")) {
+      boolean capped = run instanceof LiveRun live && live.cappedUnits().contains(unit);
+      if (capped || charge.getCapsOnly() ? COUNTS.containsKey(unit) : unit.equals("tokens")) {
         Optional.ofNullable(response.tokenUsage())
+            .filter(usage -> !capped || !Objects.equals(usage.totalTokenCount(), 0))
             .map(COUNTS.get(unit))
             .ifPresent(count -> effect.spent(charge.toBuilder().setAmount(count).build()));
       }

@@ -13,19 +13,21 @@ import io.caxton.client.durable.Cap;
 import io.caxton.client.durable.CapUsage;
 import io.caxton.client.durable.RunHandle;
 import io.caxton.client.langchain4j.RecordedModel;
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Limits that a run shares with its children. */
 @Tag("slow")
 class SpendingCapsTest extends WorkflowTestBase {
+  private volatile TokenUsage usage = new TokenUsage(7, 3);
   private final ChatModel model =
       new ChatModel() {
         @Override
         public ChatResponse doChat(ChatRequest request) {
           return ChatResponse.builder()
               .aiMessage(AiMessage.from(note("a")))
-              .tokenUsage(new TokenUsage(7, 3))
+              .tokenUsage(usage)
               .build();
         }
       };
@@ -61,6 +63,28 @@ class SpendingCapsTest extends WorkflowTestBase {
     assertThat(handle.result(PATIENCE)).isEqualTo("aaa");
     assertThat(calls).hasSize(3);
     assertThat(handle.caps()).extracting(CapUsage::spent).containsExactly(9L, 30L);
+  }
+
+  @Test
+  void shouldReportABudgetsChargeInACappedUnit() throws Exception {
+    client.budgets().put(Charges.of("acme", "input_tokens", 1000), Duration.ZERO).join();
+
+    assertThat(inputTokensOfOneCall(EffectPolicy.REPEAT.charging("acme", "input_tokens", 50)))
+        .isEqualTo(7);
+  }
+
+  @Test
+  void shouldSpendTheReservationIfTheUsageIsZero() throws Exception {
+    usage = new TokenUsage(0, 0);
+
+    assertThat(inputTokensOfOneCall(EffectPolicy.REPEAT)).isEqualTo(10);
+  }
+
+  private long inputTokensOfOneCall(EffectPolicy policy) throws Exception {
+    serve(FLOW, (run, input) -> new RecordedModel(run.untyped(), "model", model, policy).chat("1"));
+    RunHandle<String> handle = FLOW.caps(Cap.of("input_tokens", 100)).submit(client, "");
+    handle.result(PATIENCE);
+    return handle.caps().getFirst().spent();
   }
 
   @Test
