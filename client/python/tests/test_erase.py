@@ -60,3 +60,16 @@ def test_an_erasure_of_many_pages_outruns_new_children(app):
         assert growing.wait(60)
         erased = runs.erase_sync(labels={"a": "b"})
         assert (erased.selected, erased.related >= 7, list(runs.find_sync())) == (2501, True, [])
+
+
+@pytest.mark.long
+def test_a_large_preview_says_that_it_stopped_counting(app):
+    idle = app.remote("idle").options(labels={"a": "b"})
+
+    async def submit():
+        for _ in range(51):
+            await asyncio.gather(*(idle.submit() for _ in range(1000)))
+
+    asyncio.run(submit())
+    preview = app.client.runs.erase_sync(labels={"a": "b"}, preview=True)
+    assert (preview.selected, preview.related, preview.truncated) == (51_000, 0, True)

@@ -25,6 +25,8 @@ export interface ErasedRuns {
   keptBy: string[];
   /** The erasure is incomplete if this has entries. */
   rejected: Record<string, CaxtonError>;
+  /** Set if a preview reached its counting limit, so that `related` and `questions` are lower bounds. */
+  truncated?: true;
 }
 
 /** What a resume does with one failure. A remark about a whole run has an empty key. */
@@ -96,7 +98,9 @@ export class Runs {
       erased.questions += page.erasure.questions;
       erased.keptBy.push(...page.erasure.keptBy);
       for (const { taskId, refusal } of page.refused) erased.rejected[taskId] = refused(refusal);
-      if (preview) break;
+      if (page.erasure.truncated) erased.truncated = true;
+      // A preview's pages are empty until it has finished counting.
+      if (preview && page.matching > 0) break;
     }
     return erased;
   }

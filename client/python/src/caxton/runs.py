@@ -32,7 +32,8 @@ class ErasedRuns:
     """`related` counts the descendants, forks and notices besides the `selected` runs.
 
     The parents in `kept_by` keep an erased child's outcome, because their replay needs it.
-    The erasure is incomplete if anything is `rejected`.
+    The erasure is incomplete if anything is `rejected`. A preview is `truncated` if it reached
+    its counting limit, so that `related` and `questions` are lower bounds.
     """
 
     selected: int
@@ -40,6 +41,7 @@ class ErasedRuns:
     questions: int
     kept_by: list[str]
     rejected: dict[str, CaxtonError]
+    truncated: bool = False
 
 
 @dataclass(frozen=True)
@@ -107,10 +109,11 @@ class Runs:
         No cleanup runs. With `preview`, it only counts what would be erased.
         """
         request = _request(filter, pb.TASK_CHANGE_ERASE, preview=preview)
-        if preview:
-            pages = [await self._client._transport.call("ChangeTasks", request)]
-        else:
-            pages = [page async for page in self._pages(request)]
+        pages = []
+        async for page in self._pages(request):
+            pages.append(page)
+            if preview and page.HasField("erasure"):
+                break
         report = pages[-1].erasure
         return ErasedRuns(
             sum(page.matching if preview else page.changed for page in pages),
@@ -118,6 +121,7 @@ class Runs:
             report.questions,
             list(report.kept_by),
             {each.task_id: refused(each.refusal) for page in pages for each in page.refused},
+            report.truncated,
         )
 
     erase_sync = blocking(erase)

@@ -25,21 +25,26 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 
 /**
- * Deletes the remains of erased tasks after the last page of the selection. If that takes long, the
- * caller gets a page token with which it waits again.
+ * Deletes the remains of erased tasks after the last page of the selection, or counts them for a
+ * preview. If that takes long, the caller gets a page token with which it waits again.
  */
 final class Erasures {
   private static final String TOKEN_PREFIX = "erasing-";
 
   /** Less than the time after which the SDKs send a call again. */
   private static final long WAIT_MILLIS = 1_000;
+
+  /** A preview stops if its caller has not asked for this long. */
+  private static final long ABANDONED_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private static final int ITEMS_MAX = 1_000;
 
@@ -49,39 +54,50 @@ final class Erasures {
 
   private static final Executor EXPIRY = CompletableFuture.delayedExecutor(1, TimeUnit.MINUTES);
 
-  private record Key(String fleet, TaskFilter filter, String token) {}
+  private record Key(String fleet, TaskFilter filter, boolean preview, String token) {}
+
+  /** Previews or erases a page of the tasks that match the filter. */
+  interface Selection {
+    CompletableFuture<ChangeTasksResponse> page(
+        ChangeTasksRequest request, CompletableFuture<Void> gone);
+  }
+
+  private record Work(CompletableFuture<ChangeTasksResponse> result, AtomicLong askedNanos) {}
 
   private final Reads reads;
   private final Writes writes;
-  private final Map<Key, CompletableFuture<ChangeTasksResponse>> running =
-      new ConcurrentHashMap<>();
+  private final Map<Key, Work> running = new ConcurrentHashMap<>();
 
   Erasures(Reads reads, Writes writes) {
     this.reads = reads;
     this.writes = writes;
   }
 
-  /** {@code selection} previews or erases a page of the tasks that match the filter. */
   CompletableFuture<ChangeTasksResponse> page(
       ChangeTasksRequest request,
       String identity,
-      Supplier<CompletableFuture<ChangeTasksResponse>> selection,
+      Selection selection,
       CompletableFuture<Void> gone) {
     String token = request.getPage().getToken();
+    Function<AtomicLong, CompletableFuture<ChangeTasksResponse>> start =
+        asked ->
+            request.getPreview()
+                ? preview(request, selection, asked)
+                : new Job(request, identity).round();
+    if (token.startsWith(TOKEN_PREFIX)) {
+      return await(request, start, token);
+    }
     if (request.getPreview()) {
       return token.isEmpty()
-          ? selection.get().thenCompose(page -> preview(request, page, gone))
-          : selection.get();
-    }
-    if (token.startsWith(TOKEN_PREFIX)) {
-      return await(request, identity, token);
+          ? await(request, start, TOKEN_PREFIX + UUID.randomUUID())
+          : selection.page(request, gone);
     }
     return selection
-        .get()
+        .page(request, gone)
         .thenCompose(
             page ->
                 page.getNextPageToken().isEmpty()
-                    ? await(request, identity, token(page))
+                    ? await(request, start, token(page))
                         .thenApply(rest -> page.toBuilder().mergeFrom(rest).build())
                     : CompletableFuture.completedFuture(page));
   }
@@ -95,41 +111,67 @@ final class Erasures {
   }
 
   private CompletableFuture<ChangeTasksResponse> preview(
-      ChangeTasksRequest request, ChangeTasksResponse page, CompletableFuture<Void> gone) {
-    return reads.scan(
-        ReadOptions.getDefaultInstance(),
-        (state, info) ->
-            page.toBuilder()
-                .setErasure(
-                    ErasurePlan.preview(
-                        state,
-                        request,
-                        ChangeableTasks.list(state, request, Keyed.START).map(Keyed::item)))
-                .build(),
-        gone);
+      ChangeTasksRequest request, Selection selection, AtomicLong askedNanos) {
+    ChangeTasksRequest first =
+        request.toBuilder().setPage(request.getPage().toBuilder().clearToken()).build();
+    Runnable stopIfAbandoned =
+        () -> {
+          if (System.nanoTime() - askedNanos.get() > ABANDONED_NANOS) {
+            throw new CancellationException();
+          }
+        };
+    return selection
+        .page(first, new CompletableFuture<>())
+        .thenCompose(
+            page ->
+                reads.scan(
+                    ReadOptions.getDefaultInstance(),
+                    (state, info) ->
+                        page.toBuilder().setErasure(count(state, request, stopIfAbandoned)).build(),
+                    new CompletableFuture<>()));
+  }
+
+  private static ErasureReport count(State state, ChangeTasksRequest request, Runnable eachRow) {
+    return ErasurePlan.preview(
+        state,
+        request,
+        () -> ChangeableTasks.list(state, request, Keyed.START).map(Keyed::item),
+        eachRow);
   }
 
   /**
    * The tombstones are replicated, so a token from an earlier leader just starts the work again.
    */
   private CompletableFuture<ChangeTasksResponse> await(
-      ChangeTasksRequest request, String identity, String token) {
-    Key key = new Key(request.getFleet(), request.getFilter(), token);
+      ChangeTasksRequest request,
+      Function<AtomicLong, CompletableFuture<ChangeTasksResponse>> start,
+      String token) {
+    Key key = new Key(request.getFleet(), request.getFilter(), request.getPreview(), token);
     ChangeTasksResponse unfinished =
         ChangeTasksResponse.newBuilder().setNextPageToken(token).build();
-    return running
-        .computeIfAbsent(
+    AtomicLong now = new AtomicLong(System.nanoTime());
+    Work work =
+        running.computeIfAbsent(
             key,
             unused ->
-                new Job(request, identity)
-                    .round()
-                    .whenComplete(
-                        (done, failure) -> EXPIRY.execute(() -> running.keySet().remove(key))))
+                new Work(
+                    start
+                        .apply(now)
+                        .whenComplete((done, failure) -> EXPIRY.execute(() -> running.remove(key))),
+                    now));
+    work.askedNanos().set(System.nanoTime());
+    return work.result()
         .copy()
         .completeOnTimeout(unfinished, WAIT_MILLIS, TimeUnit.MILLISECONDS)
         .exceptionallyCompose(
             failure -> {
               running.keySet().remove(key);
+              if (request.getPreview()) {
+                // A caller that returns to an abandoned preview starts it again.
+                return failure.getCause() instanceof CancellationException
+                    ? CompletableFuture.completedFuture(unfinished)
+                    : CompletableFuture.failedFuture(failure);
+              }
               // An error would deny that this call has erased its page. The next call reports it.
               return token.equals(request.getPage().getToken())
                   ? CompletableFuture.failedFuture(failure)
@@ -145,6 +187,7 @@ final class Erasures {
     private final Set<String> keptBy = new TreeSet<>();
     private List<Conversation> heldUp = List.of();
     private long position;
+    private List<Long> erasures = List.of();
 
     Job(ChangeTasksRequest request, String identity) {
       this.request = request;
@@ -168,8 +211,10 @@ final class Erasures {
       ErasurePlan plan = ErasurePlan.next(state, request);
       List<ErasedItem> items = plan.items();
       position = state.position();
+      erasures = plan.erasures();
       keptBy.addAll(plan.keptBy());
-      heldUp = OutcomeErasure.heldUp(state, request.getFleet());
+      heldUp =
+          OutcomeErasure.heldUp(state, request.getFleet(), ErasurePlan.id(request.getFilter()));
       report.setQuestions(
           report.getQuestions() + items.stream().filter(ErasedItem::hasQuestionId).count());
       return items;
@@ -184,6 +229,7 @@ final class Erasures {
               .setFleet(request.getFleet())
               .setChange(TaskChange.TASK_CHANGE_ERASE)
               .setFoundPosition(position)
+              .addAllErasures(erasures)
               .addAllRemains(items.subList(0, Math.min(ITEMS_MAX, items.size())));
       return writes
           .proposeAdmitted(
@@ -208,7 +254,7 @@ final class Erasures {
                 Refusals.inUse(
                     "conversation",
                     row.getId(),
-                    "still stores an erased outcome behind its unacknowledged message "
+                    "still stores an erased outcome in or behind its unacknowledged message "
                         + row.getFirstSeq()
                         + "; let the agent handle its messages, drop its dead letters, and erase"
                         + " again"));

@@ -17,6 +17,7 @@ import io.caxton.state.fleet.FleetView;
 import io.caxton.state.fleet.TaskContent;
 import io.caxton.state.frame.Priority;
 import io.caxton.state.limit.FeatureLevel;
+import io.caxton.state.run.ErasurePlan;
 import io.caxton.state.run.RepairPreviews;
 import io.caxton.state.table.Keyed;
 import io.caxton.state.view.State;
@@ -57,7 +58,7 @@ final class TaskChanges {
           Reads.check(request);
           writes.requireLeader();
           return request.getChange() == TaskChange.TASK_CHANGE_ERASE
-              ? erasures.page(request, identity, () -> page(request, identity, gone), gone)
+              ? erasures.page(request, identity, (part, left) -> page(part, identity, left), gone)
               : page(request, identity, gone);
         });
   }
@@ -151,6 +152,7 @@ final class TaskChanges {
             .setAgentId(request.getFilter().getAgentId());
     tasks.forEach(task -> found.addTaskIds(task.getId()));
     if (request.getChange() == TaskChange.TASK_CHANGE_ERASE) {
+      found.addErasures(ErasurePlan.id(request.getFilter()));
       found.setFoundPosition(
           Math.max(page.getInfo().getPosition(), page.getInfo().getPagePosition()));
     }

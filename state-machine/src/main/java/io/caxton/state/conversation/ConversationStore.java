@@ -201,7 +201,7 @@ public final class ConversationStore {
   }
 
   /** Deletes the history up to this message, as far as no earlier one is still needed. */
-  void eraseThrough(ConversationEntry entry, long seq) {
+  void eraseThrough(ConversationEntry entry, long seq, List<Long> erasures) {
     Conversation row = entry.row();
     long erased = Math.max(seq, row.getErasedSeq());
     long first = Math.min(erased + 1, Math.min(entry.firstUnacked(), entry.firstDead()));
@@ -210,7 +210,11 @@ public final class ConversationStore {
     }
     put(
         entry,
-        row.toBuilder().setErasedSeq(erased).setFirstSeq(Math.max(first, row.getFirstSeq())));
+        row.toBuilder()
+            .setErasedSeq(erased)
+            .clearErasures()
+            .addAllErasures(first > erased ? List.of() : erasures)
+            .setFirstSeq(Math.max(first, row.getFirstSeq())));
   }
 
   private void releaseBodies(Conversation row, long firstSeq) {

@@ -20,6 +20,8 @@ import io.caxton.v1.Refusal;
 import io.caxton.v1.RefusedTask;
 import io.caxton.v1.Reply;
 import io.caxton.v1.Task;
+import io.caxton.v1.TaskChange;
+import io.caxton.v1.TaskState;
 import java.util.Optional;
 
 /**
@@ -74,6 +76,12 @@ final class ChangeFound {
   }
 
   private static boolean isStillMeant(ChangeFoundTasks request, Task task) {
+    // The erasure of a sibling may have cancelled the task since it was found.
+    if (request.getChange() == TaskChange.TASK_CHANGE_ERASE
+        && task.getState() == TaskState.TASK_STATE_CANCELLED
+        && !task.getGroupId().isEmpty()) {
+      return RunErasure.wasFound(task, request.getFoundPosition());
+    }
     return request.getStatesList().contains(task.getState())
         && (request.getAgentId().isEmpty() || request.getAgentId().equals(task.getAgentId()))
         && (request.getWaitsFor().isEmpty()
@@ -116,7 +124,7 @@ final class ChangeFound {
           (TaskPhase.isDeadLetter(task) ? redrives.checkRoom(queue) : Optional.<Refusal>empty())
               .or(() -> repairs.resume(fleet, task, index, request.getRetryKeysList()));
       case TASK_CHANGE_MOVE -> move(queue, task, request.getVersion());
-      case TASK_CHANGE_ERASE -> erasure.erase(fleet, task);
+      case TASK_CHANGE_ERASE -> erasure.erase(fleet, task, request.getErasuresList());
       case TASK_CHANGE_UNSPECIFIED, UNRECOGNIZED ->
           throw new IllegalStateException(
               "the Raft log contains a bulk task change that this version does not know; upgrade"

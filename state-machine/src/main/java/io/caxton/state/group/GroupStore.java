@@ -7,6 +7,7 @@ import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.index.RowKeys;
 import io.caxton.state.order.TaskPhase;
 import io.caxton.state.queue.FleetQueues;
+import io.caxton.state.queue.Lineages;
 import io.caxton.state.queue.TaskFollower;
 import io.caxton.state.queue.TaskStore;
 import io.caxton.state.replica.IndexedRows;
@@ -40,6 +41,7 @@ import java.util.stream.Stream;
  */
 public final class GroupStore implements TaskFollower {
   private static final long RETENTION_MILLIS = 3_600_000;
+  private static final long ERASURE_LOOK_MILLIS = 200;
 
   private final Replica replica;
   private final TaskStore tasks;
@@ -128,7 +130,7 @@ public final class GroupStore implements TaskFollower {
     mail.send(fleet, task.getOutcomeTo(), how, task.getId(), body(outcome));
     TaskGroup group = get(fleet, task.getGroupId());
     if (group != null) {
-      count(fleet, group, outcome);
+      count(fleet, group, outcome, Long.toHexString(Lineages.identity(task)));
     }
   }
 
@@ -149,7 +151,7 @@ public final class GroupStore implements TaskFollower {
     return outcome.getFailure().isEmpty() ? outcome.getResult() : outcome.getFailureBytes();
   }
 
-  private void count(Fleet fleet, TaskGroup before, TaskOutcome outcome) {
+  private void count(Fleet fleet, TaskGroup before, TaskOutcome outcome, String tombstone) {
     fleet.table(FleetTable.GROUP_OUTCOMES).put(outcome.getTaskId(), outcome);
     TaskGroup.Builder group =
         outcome.getState() == TaskState.TASK_STATE_COMPLETED
@@ -158,7 +160,9 @@ public final class GroupStore implements TaskFollower {
     if (isOpen(before)
         && (hasSucceeded(group) || group.getSize() - group.getFailed() < group.getNeeded())
         && !replica.backlog().has(fleet, StoredJob.Kind.KIND_CLOSE_GROUP, group.getId())) {
-      if (replica.work().isExhausted()) {
+      if (hasUnfinished(group) && isBeingErased(fleet, tombstone)) {
+        closeAfterErasure(fleet, group.getId(), tombstone);
+      } else if (replica.work().isExhausted()) {
         replica
             .backlog()
             .add(fleet, StoredJob.Kind.KIND_CLOSE_GROUP, group.getId(), outcome.getTaskId());
@@ -179,10 +183,31 @@ public final class GroupStore implements TaskFollower {
     return group.getCompleted() + group.getFailed() != group.getSize();
   }
 
-  private void closeLate(Fleet fleet, String groupId, String decidingTaskId) {
+  private boolean isBeingErased(Fleet fleet, String tombstone) {
+    return replica.backlog().has(fleet, StoredJob.Kind.KIND_ERASED_TASK, tombstone);
+  }
+
+  /**
+   * Cancelling the other members now would start their cleanups and hide them from the erasure's
+   * later pages.
+   */
+  private void closeAfterErasure(Fleet fleet, String groupId, String tombstone) {
+    replica
+        .backlog()
+        .add(fleet, StoredJob.Kind.KIND_CLOSE_GROUP, groupId, tombstone, ERASURE_LOOK_MILLIS);
+  }
+
+  /** The cursor is the id of the deciding member, or its tombstone. */
+  private void closeLate(Fleet fleet, String groupId, String cursor) {
     TaskGroup stored = get(fleet, groupId);
+    if (stored != null && isBeingErased(fleet, cursor)) {
+      closeAfterErasure(fleet, groupId, cursor);
+      return;
+    }
     TaskOutcome deciding =
-        replica.work().read(fleet.table(FleetTable.GROUP_OUTCOMES).get(decidingTaskId));
+        cursor.startsWith(groupId + '/')
+            ? replica.work().read(fleet.table(FleetTable.GROUP_OUTCOMES).get(cursor))
+            : TaskOutcome.getDefaultInstance();
     if (stored != null && deciding != null) {
       TaskGroup.Builder group = stored.toBuilder();
       close(fleet, group, deciding);
@@ -203,6 +228,9 @@ public final class GroupStore implements TaskFollower {
                 body(deciding)))
         .setDueWallMillis(
             group.getRunId().isEmpty() ? replica.progress().wallMillis() + RETENTION_MILLIS : 0);
+    if (replica.progress().hasSafeguards() && !group.getOutcomeMessage().isEmpty()) {
+      group.setDecidedBy(deciding.getTaskId());
+    }
     if (group.getBegunWallMillis() != 0) {
       group.setEndedWallMillis(replica.progress().wallMillis());
     }

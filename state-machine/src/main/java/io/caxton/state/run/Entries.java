@@ -63,7 +63,7 @@ final class Entries {
           entry.setState(EffectState.EFFECT_STATE_DONE).setResult(outcome.getResult());
       case TASK_STATE_DEAD ->
           entry.setState(EffectState.EFFECT_STATE_FAILED).setFailure(outcome.getFailure());
-      case TASK_STATE_CANCELLED -> cancelled(entry);
+      case TASK_STATE_CANCELLED -> cancelled(entry).setErased(outcome.getErased());
       default -> entry.setState(EffectState.EFFECT_STATE_WAITING);
     };
   }

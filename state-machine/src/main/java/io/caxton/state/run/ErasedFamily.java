@@ -1,5 +1,6 @@
 package io.caxton.state.run;
 
+import io.caxton.state.conversation.MailKeys;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.fleet.FleetView;
 import io.caxton.state.fleet.Fleets;
@@ -110,7 +111,7 @@ final class ErasedFamily {
             || runIds.contains(task.getParentRunId())
             || runIds.contains(runOf(task.getGroupId()))
             || runIds.contains(runOf(noticedQuestion(task)))
-            || hadId(task.getCompensatesTaskId(), at)
+            || isOwner(task.getCompensatesTaskId(), at, task.hasLineage())
             || hadId(task.getRedrivenFrom(), at)
             || (!task.getRedrivenFrom().isEmpty() && redrives.contains(task.getId()))
             || tombstones.getOrDefault(task.getRedrivenTo(), List.of()).stream()
@@ -118,8 +119,7 @@ final class ErasedFamily {
   }
 
   boolean has(StoredRun run) {
-    if (run.getErased()
-        || runIds.contains(run.getId())
+    if (runIds.contains(run.getId())
         || identities.contains(Lineages.identity(run.getSubject(), run.getOriginWallMillis()))
         || (run.hasCancelledTask() && has(run.getCancelledTask()))) {
       return true;
@@ -139,23 +139,83 @@ final class ErasedFamily {
       return false; // It is deleted with the last task of its cap.
     }
     String subject = question.getSubject();
+    if (Waits.isMessage(subject)) {
+      return false; // Its message still refers to its run.
+    }
     return runIds.contains(question.getRunId())
-        || hadId(subject, question.getAskedWallMillis())
+        || isOwner(subject, question.getAskedWallMillis(), question.hasLineage())
         || has(
             question.hasLineage()
                 ? question.getLineage()
                 : TaskLineage.newBuilder().setRootTaskId(subject).build());
   }
 
-  /** A group's message has the result of one member, and goes with the last of them. */
+  /**
+   * A task, a group and a question can have the same id. A group's message goes with its last
+   * member.
+   */
   boolean has(Message outcome) {
-    String about = outcome.getInReplyTo().replaceFirst("^outcome of ", "");
-    if (hadId(about, outcome.getWallMillis())) {
-      return true;
+    String about = about(outcome);
+    long at = outcome.getWallMillis();
+    if (isAnswer(outcome)) {
+      return false;
     }
-    TaskGroup group = fleet.row(FleetTable.GROUPS, about);
-    return existed(members.get(about), outcome.getWallMillis())
-        && (group == null || GroupStore.members(group).stream().allMatch(this::isGone));
+    TaskGroup group = sender(outcome);
+    if (group != null) {
+      return existed(members.get(about), at)
+          && GroupStore.members(group).stream().allMatch(this::isGone);
+    }
+    return isExpiredChild(about)
+        || existed(
+            tombstones.getOrDefault(about, List.of()).stream()
+                .filter(task -> task.getOutcomeTo().equals(outcome.getToAgent()))
+                .toList(),
+            at)
+        || (existed(members.get(about), at)
+            && fleet.row(FleetTable.GROUPS, about) == null
+            && !sendsTo(about, outcome.getToAgent()));
+  }
+
+  /**
+   * Whether a group's message has an erased member's result. Below feature level 12, it may be any
+   * member's.
+   */
+  boolean isQuotedIn(Message outcome) {
+    TaskGroup group = outcome.getBody().isEmpty() ? null : sender(outcome);
+    return group != null
+        && existed(
+            group.getDecidedBy().isEmpty()
+                ? members.get(group.getId())
+                : tombstones.get(group.getDecidedBy()),
+            outcome.getWallMillis());
+  }
+
+  private static String about(Message outcome) {
+    return outcome.getInReplyTo().replaceFirst("^outcome of ", "");
+  }
+
+  private boolean sendsTo(String taskId, String agentId) {
+    Task task = fleet.row(FleetTable.TASKS, taskId);
+    return task != null && task.getOutcomeTo().equals(agentId);
+  }
+
+  /** Null unless a stored group has sent the message. */
+  private TaskGroup sender(Message outcome) {
+    TaskGroup group = fleet.row(FleetTable.GROUPS, about(outcome));
+    return group != null
+            && group
+                .getOutcomeMessage()
+                .equals(MailKeys.of(outcome.getConversationId(), outcome.getSeq()))
+        ? group
+        : null;
+  }
+
+  private boolean isAnswer(Message outcome) {
+    Question question = fleet.row(FleetTable.QUESTIONS, outcome.getInReplyTo());
+    return question != null
+        && question.getAnswerTo().equals(outcome.getToAgent())
+        && question.getEndedWallMillis() == outcome.getWallMillis()
+        && question.getAnswerBytes().equals(outcome.getBody());
   }
 
   private boolean has(TaskLineage lineage) {
@@ -177,8 +237,19 @@ final class ErasedFamily {
 
   /** Whether an erased task, or an expired child of one, had this id at this time. */
   private boolean hadId(String taskId, long wallMillis) {
-    return existed(tombstones.get(taskId), wallMillis)
-        || (runIds.contains(runOf(taskId)) && isGone(taskId));
+    return existed(tombstones.get(taskId), wallMillis) || isExpiredChild(taskId);
+  }
+
+  /**
+   * Times are ambiguous while the clock stands still, so only a row without a lineage relies on
+   * them.
+   */
+  private boolean isOwner(String taskId, long wallMillis, boolean hasLineage) {
+    return hasLineage ? isExpiredChild(taskId) : hadId(taskId, wallMillis);
+  }
+
+  private boolean isExpiredChild(String taskId) {
+    return runIds.contains(runOf(taskId)) && isGone(taskId);
   }
 
   private static boolean existed(List<Task> erased, long wallMillis) {

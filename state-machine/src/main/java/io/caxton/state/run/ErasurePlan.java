@@ -3,6 +3,7 @@ package io.caxton.state.run;
 import io.caxton.state.conversation.OutcomeErasure;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.fleet.FleetView;
+import io.caxton.state.hash.Hash64;
 import io.caxton.state.queue.Lineages;
 import io.caxton.state.view.State;
 import io.caxton.v1.ChangeTasksRequest;
@@ -12,6 +13,7 @@ import io.caxton.v1.Question;
 import io.caxton.v1.StoredJob;
 import io.caxton.v1.StoredRun;
 import io.caxton.v1.Task;
+import io.caxton.v1.TaskFilter;
 import io.caxton.v1.TaskState;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -20,6 +22,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -33,6 +36,8 @@ public final class ErasurePlan {
   public static final int PARENTS_MAX = 100;
 
   private final State state;
+  private final ChangeTasksRequest request;
+  private final Runnable eachRow;
   private final String fleetName;
   private final FleetView fleet;
   private final ErasedFamily family;
@@ -41,7 +46,10 @@ public final class ErasurePlan {
   private final Set<String> runs = new LinkedHashSet<>();
   private final Set<String> questions = new LinkedHashSet<>();
 
-  private ErasurePlan(State state, ChangeTasksRequest request, Stream<Task> erased) {
+  private ErasurePlan(
+      State state, ChangeTasksRequest request, Stream<Task> erased, Runnable eachRow) {
+    this.request = request;
+    this.eachRow = eachRow;
     this.state = state;
     fleetName = request.getFleet();
     fleet = state.fleet(fleetName);
@@ -61,18 +69,61 @@ public final class ErasurePlan {
     return new ErasurePlan(
         state,
         request,
-        state.fleet(request.getFleet()).table(FleetTable.JOBS).values().stream()
-            .filter(StoredJob::hasErased)
-            .map(StoredJob::getErased));
+        tombstones(state.fleet(request.getFleet())).map(StoredJob::getErased),
+        () -> {});
   }
 
+  private static Stream<StoredJob> tombstones(FleetView fleet) {
+    return fleet.table(FleetTable.JOBS).values().stream().filter(StoredJob::hasErased);
+  }
+
+  /**
+   * Recognizes a repeated erasure after its tasks are gone. Relative times differ in each repeat,
+   * so times do not count.
+   */
+  public static long id(TaskFilter filter) {
+    TaskFilter.Builder timeless = filter.toBuilder().clearLabels().clearRootLabels();
+    filter.getAllFields().keySet().stream()
+        .filter(field -> field.getName().endsWith("_wall_millis"))
+        .forEach(timeless::clearField);
+    return Hash64.of(timeless.build().toByteArray())
+        + Stream.concat(filter.getLabelsList().stream(), filter.getRootLabelsList().stream())
+            .mapToLong(label -> Hash64.of(label.toByteArray()))
+            .sum();
+  }
+
+  /** The ids of this erasure and of the others whose work it shares. */
+  public List<Long> erasures() {
+    return Stream.concat(
+            Stream.of(id(request.getFilter())),
+            tombstones(fleet).flatMap(job -> job.getErasuresList().stream()))
+        .distinct()
+        .limit(OutcomeErasure.ERASURES_MAX)
+        .toList();
+  }
+
+  /** {@code eachRow} can stop the search by throwing. */
   public static ErasureReport preview(
-      State state, ChangeTasksRequest request, Stream<Task> selected) {
+      State state, ChangeTasksRequest request, Supplier<Stream<Task>> selected, Runnable eachRow) {
     ErasurePlan plan =
         new ErasurePlan(
-            state, request, selected.map(task -> RunErasure.tombstone(task, state.wallMillis())));
-    plan.tombstones.forEach(task -> plan.tasks.remove(task.getId()));
+            state,
+            request,
+            selected.get().map(task -> RunErasure.tombstone(task, state.wallMillis())),
+            eachRow);
+    boolean truncated =
+        List.of(plan.tombstones.size(), plan.tasks.size(), plan.runs.size(), plan.questions.size())
+            .contains(ROWS_MAX);
+    selected
+        .get()
+        .takeWhile(task -> !plan.tasks.isEmpty())
+        .forEach(
+            task -> {
+              eachRow.run();
+              plan.tasks.remove(task.getId());
+            });
     return ErasureReport.newBuilder()
+        .setTruncated(truncated)
         .setRelatedTasks(plan.tasks.size())
         .setQuestions(plan.questions.size())
         .addAllKeptBy(plan.keptBy())
@@ -85,6 +136,7 @@ public final class ErasurePlan {
 
   private void search() {
     for (Task task : fleet.table(FleetTable.TASKS).values()) {
+      eachRow.run();
       if (tasks.size() < ROWS_MAX && !tasks.containsKey(task.getId()) && family.has(task)) {
         Task tombstone = RunErasure.tombstone(task, state.wallMillis());
         tasks.put(task.getId(), tombstone);
@@ -92,12 +144,15 @@ public final class ErasurePlan {
       }
     }
     for (Question question : fleet.table(FleetTable.QUESTIONS).values()) {
+      eachRow.run();
       if (questions.size() < ROWS_MAX && family.has(question) && questions.add(question.getId())) {
         family.addRun(question.getRunId());
       }
     }
     for (StoredRun run : fleet.table(FleetTable.RUNS).values()) {
-      if (runs.size() < ROWS_MAX && family.has(run) && runs.add(run.getId())) {
+      eachRow.run();
+      boolean begun = run.getErased() && !request.getPreview();
+      if (runs.size() < ROWS_MAX && (begun || family.has(run)) && runs.add(run.getId())) {
         family.add(run);
       }
     }
@@ -117,8 +172,8 @@ public final class ErasurePlan {
                 .thenComparingLong(Task::getSubmittedPosition))
         .forEach(task -> items.add(item.setTaskId(task.getId()).build()));
     if (tasks.size() < ROWS_MAX) {
-      OutcomeErasure.find(state, fleetName, family::has)
-          .forEach(id -> items.add(item.setMessage(id).build()));
+      items.addAll(
+          OutcomeErasure.find(state, fleetName, erasures(), family::has, family::isQuotedIn));
       questions.forEach(id -> items.add(item.setQuestionId(id).build()));
       runs.forEach(id -> items.add(item.setRunId(id).build()));
     }

@@ -12,6 +12,7 @@ import io.caxton.v1.RecordedEffect;
 import io.caxton.v1.Refusal;
 import io.caxton.v1.Task;
 import io.caxton.v1.TaskState;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -76,7 +77,19 @@ public final class ForkPlan {
               .setField("from_key")
               .build());
     }
-    return Optional.empty();
+    return reused()
+        .filter(RecordedEffect::getErased)
+        .min(Comparator.comparingLong(RecordedEffect::getBegunPosition))
+        .map(
+            entry ->
+                Refusals.of(
+                        ErrorReason.INVALID_ARGUMENT,
+                        "the fork would reuse the outcome of '"
+                            + entry.getKey()
+                            + "', which was erased; fork from that key or an earlier one")
+                    .toBuilder()
+                    .setField("from_key")
+                    .build());
   }
 
   /** Whether the task may have had an input that it no longer has. */

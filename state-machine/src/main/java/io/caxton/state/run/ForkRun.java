@@ -21,11 +21,13 @@ import io.caxton.v1.EntryKind;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.ForkRunRequest;
 import io.caxton.v1.ForkRunResponse;
+import io.caxton.v1.Question;
 import io.caxton.v1.RecordedEffect;
 import io.caxton.v1.Refusal;
 import io.caxton.v1.Reply;
 import io.caxton.v1.StoredRun;
 import io.caxton.v1.Task;
+import io.caxton.v1.TaskLineage;
 import java.util.Optional;
 
 /** Submits a copy of a task that has ended, with the beginning of its history. */
@@ -74,7 +76,8 @@ record ForkRun(
         runs.rows.get(fleet, runs.begin(fleet, fork)).toBuilder()
             .setForkedFrom(original.getId())
             .setForkedAtKey(request.getFromKey());
-    plan.reused().forEach(entry -> copy(fleet, entry, run));
+    TaskLineage lineage = Lineages.in(fleet).below(fork.build());
+    plan.reused().forEach(entry -> copy(fleet, entry, run, lineage));
     runs.rows.put(fleet, run.build());
     tasks.insert(queue, fork.setRunId(run.getId()).build());
     return reply(fork.getId(), true);
@@ -125,7 +128,7 @@ record ForkRun(
     return id;
   }
 
-  private void copy(Fleet fleet, RecordedEffect entry, StoredRun.Builder run) {
+  private void copy(Fleet fleet, RecordedEffect entry, StoredRun.Builder run, TaskLineage lineage) {
     if (!entry.getDerived()) {
       runs.effects.put(
           fleet,
@@ -138,7 +141,11 @@ record ForkRun(
               .clearCapped()
               .clearUnknowns());
     } else if (entry.hasQuestion()) {
-      questions.copy(fleet, entry.getQuestion(), run.setChildren(run.getChildren() + 1));
+      Question.Builder question = entry.getQuestion().toBuilder();
+      if (replica.progress().hasSafeguards()) {
+        question.setLineage(lineage);
+      }
+      questions.copy(fleet, question.build(), run.setChildren(run.getChildren() + 1));
     } else if (entry.getKind() == EntryKind.ENTRY_KIND_GROUP) {
       run.setChildren(run.getChildren() + 1);
       groups.copy(fleet, groups.get(fleet, entry.getChildId()), run.getId());

@@ -62,8 +62,10 @@ record RunChildren(
     if (!Entries.isWaiting(entry)) {
       return entry;
     }
-    if (entry.hasQuestion()) {
-      Question closed = questions.withdraw(fleet, questions.get(fleet, entry.getChildId()));
+    // An erasure deletes a run's questions before its entries.
+    Question question = entry.hasQuestion() ? questions.get(fleet, entry.getChildId()) : null;
+    if (question != null) {
+      Question closed = questions.withdraw(fleet, question);
       return effects.put(fleet, run, Entries.withQuestion(entry.toBuilder(), closed));
     }
     Task child =

@@ -17,6 +17,7 @@ import io.caxton.state.wait.Waits;
 import io.caxton.v1.ChangeFoundTasks;
 import io.caxton.v1.ChangedTasks;
 import io.caxton.v1.ErasedItem;
+import io.caxton.v1.Question;
 import io.caxton.v1.RecordedEffect;
 import io.caxton.v1.Refusal;
 import io.caxton.v1.StoredJob;
@@ -25,6 +26,7 @@ import io.caxton.v1.Task;
 import io.caxton.v1.TaskGroup;
 import io.caxton.v1.TaskOutcome;
 import io.caxton.v1.TaskState;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -47,7 +49,7 @@ public record RunErasure(
     return task.getSubmittedPosition() <= position || task.getRedrivenFrom().equals(task.getId());
   }
 
-  public Optional<Refusal> erase(Fleet fleet, Task task) {
+  public Optional<Refusal> erase(Fleet fleet, Task task, List<Long> erasures) {
     if (!task.getSagaId().isEmpty() && !TaskPhase.isFinished(task)) {
       return Optional.of(
           Refusals.inUse(
@@ -62,6 +64,7 @@ public record RunErasure(
             StoredJob.newBuilder()
                 .setKind(StoredJob.Kind.KIND_ERASED_TASK)
                 .setSubject(Long.toHexString(Lineages.identity(task)))
+                .addAllErasures(erasures)
                 .setErased(tombstone(task, replica.progress().wallMillis()))
                 .build());
     StoredRun run = runs.rows.get(fleet, task.getRunId());
@@ -86,21 +89,22 @@ public record RunErasure(
   /** Deletes remains up to the work limit. */
   public ChangedTasks.Builder eraseRemains(Fleet fleet, ChangeFoundTasks request) {
     ChangedTasks.Builder done = ChangedTasks.newBuilder();
+    if (fleet == null) {
+      return done.setProcessed(request.getRemainsCount());
+    }
     for (ErasedItem item : request.getRemainsList()) {
       switch (item.getItemCase()) {
         case TASK_ID -> {
           Task task = tasks.read(fleet, item.getTaskId());
           if (task != null
               && wasFound(task, request.getFoundPosition())
-              && erase(fleet, task).isEmpty()) {
+              && erase(fleet, task, request.getErasuresList()).isEmpty()) {
             done.setChanged(done.getChanged() + 1);
           }
         }
-        case QUESTION_ID ->
-            Optional.ofNullable(questions.get(fleet, item.getQuestionId()))
-                .ifPresent(row -> questions.discard(fleet, row));
+        case QUESTION_ID -> eraseQuestion(fleet, item.getQuestionId());
         case RUN_ID -> eraseRun(fleet, item.getRunId());
-        case MESSAGE -> mail.erase(fleet, item.getMessage(), request.getFoundPosition());
+        case MESSAGE, SHARED_MESSAGE -> mail.erase(fleet, item, request);
         case TOMBSTONE ->
             replica.backlog().remove(fleet, StoredJob.Kind.KIND_ERASED_TASK, item.getTombstone());
         case ITEM_NOT_SET -> {}
@@ -121,6 +125,7 @@ public record RunErasure(
         .setRunId(task.getRunId())
         .setParentRunId(task.getParentRunId())
         .setGroupId(task.getGroupId())
+        .setOutcomeTo(task.getOutcomeTo())
         .setRedrivenFrom(task.getRedrivenFrom())
         .setRedrivenTo(task.getRedrivenTo())
         .setOriginWallMillis(task.getOriginWallMillis())
@@ -144,6 +149,21 @@ public record RunErasure(
               .build());
       runs.effects.abandonIntents(fleet, run.getId());
     }
+  }
+
+  private void eraseQuestion(Fleet fleet, String id) {
+    Question question = questions.get(fleet, id);
+    if (question == null) {
+      return;
+    }
+    StoredRun run = replica.work().read(runs.rows.get(fleet, question.getRunId()));
+    if (run != null) {
+      if (RunRetention.hasTask(fleet, run)) {
+        return; // The plan is out of date. The next one erases the task first.
+      }
+      stop(fleet, run);
+    }
+    questions.discard(fleet, question);
   }
 
   private void eraseRun(Fleet fleet, String runId) {
@@ -170,17 +190,21 @@ public record RunErasure(
       return;
     }
     DiskTable<TaskOutcome> outcomes = fleet.table(FleetTable.GROUP_OUTCOMES);
-    if (!task.getGroupId().isEmpty() && outcomes.contains(task.getId())) {
+    TaskOutcome outcome =
+        task.getGroupId().isEmpty() ? null : replica.work().read(outcomes.get(task.getId()));
+    if (outcome != null && outcome.getState() != TaskState.TASK_STATE_CANCELLED) {
       outcomes.put(
           task.getId(),
           TaskOutcome.newBuilder()
               .setTaskId(task.getId())
               .setState(TaskState.TASK_STATE_CANCELLED)
+              .setErased(true)
               .build());
     }
     RecordedEffect entry = runs.effects.find(fleet, task.getParentRunId(), task.getParentKey());
-    if (entry != null && Entries.isSettled(entry)) {
-      runs.effects.rows.put(fleet, Entries.cancelled(entry.toBuilder()).clearResult().build());
+    if (entry != null && Entries.isSettled(entry) && !entry.getCancelled()) {
+      runs.effects.rows.put(
+          fleet, Entries.cancelled(entry.toBuilder()).clearResult().setErased(true).build());
     }
   }
 }

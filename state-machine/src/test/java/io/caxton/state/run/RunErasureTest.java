@@ -1,6 +1,7 @@
 package io.caxton.state.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
@@ -19,6 +20,7 @@ import io.caxton.state.table.Keyed;
 import io.caxton.state.testing.Seeds;
 import io.caxton.state.testing.TestReplica;
 import io.caxton.state.view.SnapshotView;
+import io.caxton.v1.AskQuestionRequest;
 import io.caxton.v1.CancelTasksRequest;
 import io.caxton.v1.ChangeFoundTasks;
 import io.caxton.v1.ChangeTasksRequest;
@@ -27,6 +29,8 @@ import io.caxton.v1.Compensation;
 import io.caxton.v1.CompleteTasksRequest;
 import io.caxton.v1.Completion;
 import io.caxton.v1.Continuation;
+import io.caxton.v1.ErasedItem;
+import io.caxton.v1.ErasureReport;
 import io.caxton.v1.ForkRunRequest;
 import io.caxton.v1.Grant;
 import io.caxton.v1.Label;
@@ -39,6 +43,7 @@ import io.caxton.v1.SignalTasksRequest;
 import io.caxton.v1.SpendingCap;
 import io.caxton.v1.StartChild;
 import io.caxton.v1.StoredRun;
+import io.caxton.v1.SubmitGroupRequest;
 import io.caxton.v1.Task;
 import io.caxton.v1.TaskChange;
 import io.caxton.v1.TaskFilter;
@@ -46,12 +51,14 @@ import io.caxton.v1.TaskState;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -60,6 +67,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every user field of a tree has its marker. After an erasure, no row or live body may have it. */
 class RunErasureTest extends RunFixture {
@@ -134,10 +142,14 @@ class RunErasureTest extends RunFixture {
       assertThat(rows(row -> row.contains(marker))).as("seed %d", seed).isEmpty();
       assertThat(
               OutcomeErasure.find(
-                  replica.machine.freeze(), "", message -> text(message).contains(marker)))
+                  replica.machine.freeze(),
+                  "",
+                  List.of(0L),
+                  message -> text(message).contains(marker),
+                  message -> false))
           .isEmpty();
     }
-    replica.pass(1);
+    replica.pass(1_000);
     assertThat(fleet().rows(FleetTable.BUDGETS).values())
         .singleElement()
         .matches(budget -> budget.getReserved() == 0);
@@ -204,9 +216,12 @@ class RunErasureTest extends RunFixture {
     }
     erase(TaskFilter.newBuilder().setTaskId("erased"));
     assertThat(fleet().rows(FleetTable.INBOX).keySet()).containsExactly("outcomes/worker#1");
-    assertThat(OutcomeErasure.heldUp(replica.machine.freeze(), "")).hasSize(1);
-    erase(TaskFilter.newBuilder().setTaskId("needed"));
-    assertThat(OutcomeErasure.heldUp(replica.machine.freeze(), "")).isEmpty();
+    replica.submit("unrelated");
+    erase(id("unrelated"));
+    erase(id("erased"));
+    assertThat(List.of(isHeldUp("erased"), isHeldUp("unrelated"))).containsExactly(true, false);
+    erase(id("needed"));
+    assertThat(isHeldUp("erased")).isFalse();
   }
 
   @Test
@@ -228,6 +243,202 @@ class RunErasureTest extends RunFixture {
           left[0] = now;
         });
     assertThat(left[0]).isZero();
+  }
+
+  @Test
+  void shouldWithdrawTheWaitsOfARunWhoseQuestionsAreErased() {
+    startRoot();
+    for (int i = 0; i < 40; i++) {
+      send(item("q" + i).setQuestion(NewQuestion.newBuilder().setText("?")));
+    }
+    Inside.replica(replica.machine).work().lowerTo(8 << 10);
+    replica.completeOne(agent, grant);
+    Inside.replica(replica.machine).work().lowerTo(1 << 20);
+    erase(id("t"));
+    assertThat(fleet().rows(FleetTable.EFFECTS)).isEmpty();
+  }
+
+  @Test
+  void shouldKeepTheQuestionOfATaskThatStillExists() {
+    startRoot();
+    apply(found().addRemains(ErasedItem.newBuilder().setQuestionId(askedId())), "");
+    assertThat(fleet().rows(FleetTable.QUESTIONS)).hasSize(1);
+  }
+
+  @Test
+  void shouldSkipTheRemainsOfADeletedFleet() {
+    replica.raiseLevel();
+    Command command =
+        TestReplica.command(
+            found().setFleet("gone").addRemains(ErasedItem.newBuilder().setTaskId("t")));
+    assertThat(replica.apply(command).reply().getChangeFoundTasks().getProcessed()).isOne();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "worker"})
+  void shouldKeepTheMessagesOfNamesakes(String outcomeTo) {
+    replica.raiseLevel();
+    replica.submit(NewTask.newBuilder().setId("g").setOutcomeTo(outcomeTo));
+    replica.apply(
+        TestReplica.command(
+            AskQuestionRequest.newBuilder()
+                .setQuestionId("g")
+                .setAnswerTo("worker")
+                .setQuestion(NewQuestion.newBuilder().setText("?"))));
+    answer("g");
+    submitGroup(1);
+    replica.completeOne(agent, grantChild());
+    replica.completeOne(agent, replica.grant(agent));
+    erase(id("g"));
+    assertThat(fleet().rows(FleetTable.INBOX))
+        .containsOnlyKeys("outcomes/worker#1", "outcomes/worker#2");
+  }
+
+  @Test
+  void shouldKeepARunThatReusesAnIdWhileTheClockStandsStill() {
+    startRoot();
+    replica.pass(1);
+    select("t");
+    startRoot();
+    send(ask("q"));
+    erase(id("other"));
+    assertThat(fleet().rows(FleetTable.TASKS)).containsOnlyKeys("t");
+    assertThat(fleet().rows(FleetTable.QUESTIONS)).hasSize(1);
+  }
+
+  @Test
+  void shouldFailAGroupOnlyAfterTheErasuresLastPage() {
+    submitGroup(3);
+    select("g/0");
+    replica.pass(1_000);
+    erase(id("g/1").addStates(TaskState.TASK_STATE_PENDING));
+    replica.pass(1_000);
+    assertThat(fleet().rows(FleetTable.TASKS)).containsOnlyKeys("g/2");
+    assertThat(replica.task("g/2").getState()).isEqualTo(TaskState.TASK_STATE_CANCELLED);
+    apply(found().addTaskIds("g/2").addStates(TaskState.TASK_STATE_PENDING), "");
+    assertThat(fleet().rows(FleetTable.TASKS)).isEmpty();
+  }
+
+  @Test
+  void shouldReportAGroupsMessageThatHasAnErasedResult() {
+    submitGroup(3);
+    for (int i = 0; i < 3; i++) {
+      complete(grantChild(), Completion.newBuilder().setResult(bytes("secret")));
+    }
+    erase(id("g/0"));
+    erase(id("g/2"));
+    assertThat(List.of(isHeldUp("g/0"), isHeldUp("g/2"))).containsExactly(false, true);
+    assertThat(fleet().rows(FleetTable.INBOX)).hasSize(1);
+    erase(id("g/1"));
+    assertThat(isHeldUp("g/2")).isFalse();
+  }
+
+  @Test
+  void shouldEraseTheCopiedQuestionOfAnExpiredFork() {
+    startRoot();
+    answer(askedId());
+    send(step("last", ""));
+    replica.completeOne(agent, grant);
+    assertThat(fork("last")).isEmpty();
+    purge(replica.task("fork"));
+    replica.pass(1_000);
+    replica.pass(1_000);
+    assertThat(fleet().rows(FleetTable.RUNS)).hasSize(1);
+    assertThat(fleet().rows(FleetTable.QUESTIONS)).hasSize(2);
+    erase(id("t"));
+    assertThat(fleet().rows(FleetTable.QUESTIONS)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"c", "g/0"})
+  void shouldRejectAForkThatWouldReuseAnErasedOutcome(String key) {
+    startRoot();
+    send(key.equals("c") ? child(key, false) : item("g").setDelegate(group(1)));
+    replica.completeOne(agent, grantChild());
+    send(step("last", ""));
+    replica.completeOne(agent, grant);
+    erase(id(entry(key).getChildId()));
+    assertThat(fork("last")).contains("'" + key + "', which was erased");
+    assertThat(fork(key)).isEmpty();
+  }
+
+  @Test
+  void shouldPreviewOnlyItsOwnSelectionAndStopWhenAbandoned() {
+    startRoot();
+    send(child("c", true));
+    select("t");
+    replica.submit("other");
+    assertThat(preview(1, () -> {})).isEqualTo(ErasureReport.getDefaultInstance());
+    assertThatThrownBy(
+            () ->
+                preview(
+                    1,
+                    () -> {
+                      throw new CancellationException();
+                    }))
+        .isInstanceOf(CancellationException.class);
+  }
+
+  @Test
+  void shouldSayThatAPreviewStoppedCounting() {
+    replica.submit("other");
+    assertThat(preview(50_001, () -> {}).getTruncated()).isTrue();
+  }
+
+  private ErasureReport preview(int copies, Runnable eachRow) {
+    return ErasurePlan.preview(
+        replica.machine.freeze(),
+        ChangeTasksRequest.newBuilder().setPreview(true).build(),
+        Collections.nCopies(copies, replica.task("other"))::stream,
+        eachRow);
+  }
+
+  private String askedId() {
+    send(ask("q"));
+    return entry("q").getChildId();
+  }
+
+  private String fork(String key) {
+    return replica
+        .apply(
+            TestReplica.command(
+                ForkRunRequest.newBuilder()
+                    .setTaskId("t")
+                    .setNewTaskId("fork")
+                    .setFromKey(key)
+                    .setPayload(bytes("x"))))
+        .reply()
+        .getRefusal()
+        .getMessage();
+  }
+
+  private static NewGroup.Builder group(int size) {
+    return NewGroup.newBuilder()
+        .addAllTasks(Collections.nCopies(size, NewTask.newBuilder().setQueue("children").build()));
+  }
+
+  private void submitGroup(int size) {
+    replica.raiseLevel();
+    replica.apply(
+        TestReplica.command(
+            SubmitGroupRequest.newBuilder()
+                .setGroupId("g")
+                .setOutcomeTo("worker")
+                .setGroup(group(size))));
+  }
+
+  /** Leaves the task's remains. */
+  private void select(String id) {
+    apply(found().addTaskIds(id).addStates(replica.task(id).getState()), "");
+  }
+
+  private boolean isHeldUp(String id) {
+    return !OutcomeErasure.heldUp(replica.machine.freeze(), "", ErasurePlan.id(id(id).build()))
+        .isEmpty();
+  }
+
+  private static TaskFilter.Builder id(String id) {
+    return TaskFilter.newBuilder().setTaskId(id);
   }
 
   private void startRoot() {
@@ -259,7 +470,8 @@ class RunErasureTest extends RunFixture {
     for (int round = 0; round < 1_000; round++) {
       ErasurePlan plan = ErasurePlan.next(replica.machine.freeze(), request);
       keptBy.addAll(plan.keptBy());
-      ChangeFoundTasks.Builder command = found().addAllRemains(plan.items());
+      ChangeFoundTasks.Builder command =
+          found().addAllRemains(plan.items()).addAllErasures(plan.erasures());
       meanwhile.run();
       if (command.getRemainsCount() == 0) {
         return keptBy;

@@ -14,9 +14,11 @@ import io.caxton.state.question.QuestionStore;
 import io.caxton.state.task.read.TaskExplanation;
 import io.caxton.state.testing.Seeds;
 import io.caxton.state.testing.TestReplica;
+import io.caxton.state.testing.history.RandomErasures;
 import io.caxton.state.testing.history.RandomHistory;
 import io.caxton.state.testing.history.RunTraffic;
 import io.caxton.state.view.State;
+import io.caxton.v1.AdvanceRunsRequest;
 import io.caxton.v1.Budget;
 import io.caxton.v1.Charge;
 import io.caxton.v1.EntryKind;
@@ -108,6 +110,51 @@ public class RunInvariantsTest {
       }
     }
     assertThat(seen).contains("entries", "unblocked", "suspended", "grant");
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void shouldHoldWhenErasuresOvertakeDeferredWork(long seed) {
+    TestReplica replica = new TestReplica();
+    replica.raiseLevel();
+    Random random = new Random(seed);
+    RandomErasures erasures = new RandomErasures();
+    int erased = 0;
+    for (int i = 1; i <= Seeds.rounds(600, 1_500); i++) {
+      int millis = random.nextInt(400);
+      replica.tick += millis;
+      replica.wallMillis += millis;
+      for (Message.Builder request : new RunTraffic(random, replica.machine.freeze()).next()) {
+        // Handlers get enough room to build up the waits that other commands then leave to sweeps.
+        boolean roomy = request instanceof AdvanceRunsRequest.Builder || random.nextBoolean();
+        Inside.replica(replica.machine).work().lowerTo(roomy ? 1 + random.nextLong(32 << 10) : 1);
+        replica.apply(TestReplica.command(request));
+        erased +=
+            replica
+                .apply(TestReplica.command(erasures.select(random, replica.machine.freeze())))
+                .reply()
+                .getChangeFoundTasks()
+                .getChanged();
+        while (random.nextInt(3) > 0 && erasures.hasNext(replica.machine.freeze())) {
+          replica.apply(TestReplica.command(erasures.next()));
+        }
+      }
+      if (i % 50 == 0) {
+        Inside.replica(replica.machine).work().lowerTo(8 << 10);
+        for (int steps = 0;
+            erasures.hasNext(replica.machine.freeze()) || replica.pass(200) > 0;
+            steps++) {
+          assertThat(steps).as("steps without an end").isLessThan(2_000);
+          if (erasures.hasNext(replica.machine.freeze())) {
+            replica.apply(TestReplica.command(erasures.next()));
+            replica.pass(1);
+          }
+        }
+        check(replica.machine.freeze().fleet(""));
+        Invariants.check(replica.machine);
+      }
+    }
+    assertThat(erased).isPositive();
   }
 
   /** The fleet must have no work that was deferred at the work limit. */

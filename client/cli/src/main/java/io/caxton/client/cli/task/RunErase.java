@@ -86,6 +86,7 @@ public final class RunErase extends ClientCommand {
   private long related;
   private long questions;
   private long documents;
+  private boolean truncated;
 
   @Override
   public int run(CaxtonClient client) {
@@ -94,6 +95,7 @@ public final class RunErase extends ClientCommand {
       ErasureReport report = yes ? erase(client, selection) : preview(client, selection);
       related += report.getRelatedTasks();
       questions += report.getQuestions();
+      truncated |= report.getTruncated();
       keptBy.addAll(report.getKeptByList());
       if (!ids.isEmpty() && matching + related == before) {
         unknown.add(selection.getTaskId());
@@ -126,6 +128,8 @@ public final class RunErase extends ClientCommand {
                 questions,
                 "documents",
                 documents,
+                "truncated",
+                truncated,
                 "kept_by",
                 List.copyOf(keptBy),
                 "unknown_ids",
@@ -160,17 +164,18 @@ public final class RunErase extends ClientCommand {
   }
 
   private ErasureReport preview(CaxtonClient client, TaskFilter selection) {
-    ChangeTasksResponse page =
-        join(
-            client
-                .tasks()
-                .change(
-                    ChangeTasksRequest.newBuilder()
-                        .setFilter(selection)
-                        .setChange(TaskChange.TASK_CHANGE_ERASE)
-                        .setPreview(true)
-                        .setPage(Page.newBuilder().setSize(EXAMPLES))
-                        .build()));
+    ChangeTasksRequest.Builder request =
+        ChangeTasksRequest.newBuilder()
+            .setFilter(selection)
+            .setChange(TaskChange.TASK_CHANGE_ERASE)
+            .setPreview(true)
+            .setPage(Page.newBuilder().setSize(EXAMPLES));
+    ChangeTasksResponse page = join(client.tasks().change(request.build()));
+    while (!page.hasErasure()) {
+      err().println("counting related tasks and questions");
+      request.getPageBuilder().setToken(page.getNextPageToken());
+      page = join(client.tasks().change(request.build()));
+    }
     matching += page.getMatching();
     examples.addAll(page.getTasksList());
     return page.getErasure();
@@ -228,12 +233,16 @@ public final class RunErase extends ClientCommand {
                     + id
                     + " keeps its child's outcome, which its replay needs. Erase the parent to"
                     + " delete that copy."));
+    if (truncated) {
+      lines.add("The preview reached its counting limit. The erasure has no limit.");
+    }
+    String atLeast = truncated ? "at least " : "";
     lines.add(
         "%s, %s, %s and %s %s"
             .formatted(
                 Text.plural(yes ? changed : matching, "run"),
-                Text.plural(related, "related task"),
-                Text.plural(questions, "question"),
+                atLeast + Text.plural(related, "related task"),
+                atLeast + Text.plural(questions, "question"),
                 Text.plural(documents, "document"),
                 yes ? "erased." : "would be erased. Add --yes to confirm."));
     if (yes) {
