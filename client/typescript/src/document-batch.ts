@@ -2,6 +2,7 @@ import { encode } from "./codec.js";
 import { checkOptions } from "./options.js";
 import type { Init, pb } from "./protocol/index.js";
 import { millis, type Duration } from "./time.js";
+import { checkPlain } from "./transport/envelopes.js";
 
 /**
  * Puts and deletes that are applied atomically, and only if all conditions hold.
@@ -25,6 +26,7 @@ export class DocumentBatch {
     }
     const data =
       value instanceof Uint8Array ? Buffer.from(value) : encode(value, `document '${key}'`);
+    checkPlain(data, `document '${key}'`);
     this.#actions.set(key, { value: data, ttlMillis });
     return this;
   }

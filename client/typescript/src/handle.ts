@@ -12,6 +12,7 @@ import { type Output, OutputReader } from "./run/output.js";
 import type { Question } from "./run/questions.js";
 import type { ChangedRuns, RepairedEntry, ResumeOptions } from "./runs.js";
 import { type Duration, limit, now } from "./time.js";
+import { checkPlain } from "./transport/envelopes.js";
 import { hasReason, isTransient } from "./transport/status.js";
 
 const AWAIT_MILLIS_MAX = 60_000;
@@ -186,6 +187,8 @@ export class Handle<Out = unknown> {
       question = found;
     }
     if (typeof answer === "boolean") answer = answer ? "yes" : "no";
+    checkPlain(answer, "the answer");
+    checkPlain(options.note, "the note");
     let permitsSha256 =
       question.permits && createHash("sha256").update(question.permits).digest("hex");
     const { envelopes } = this.#transport;
@@ -245,6 +248,7 @@ export class Handle<Out = unknown> {
       );
     if (task.state === pb.TaskState.CANCELLED) throw new RunCancelled(task.id);
     const last = task.failures.at(-1);
+    this.#transport.envelopes.require(last?.message);
     throw new RunFailed(task.id, last ? last.message || last.cause : "");
   }
 
@@ -311,6 +315,7 @@ export class Handle<Out = unknown> {
       .find((entry) =>
         key === undefined ? entry.state === pb.EffectState.WAITING : entry.key === key,
       );
+    this.#transport.envelopes.require(found?.question.asked.text);
     if (found) return askedQuestion(found.key, found.question);
     return (await this.#caps(task))
       .flatMap((cap) => cap.question ?? [])

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { AesGcmCodec } from "caxton-sdk";
+import { AesGcmCodec, DocumentBatch } from "caxton-sdk";
 import { Envelopes } from "../dist/transport/envelopes.js";
 import { BYTES, FAILURES, INPUTS, TEXTS } from "../dist/transport/payload-fields.js";
 
@@ -26,6 +26,10 @@ test("encrypted values have the shared format", () => {
     assert(envelopes.sealFailure(failure).endsWith(`:${hint};`));
   const own = [INPUTS, BYTES, FAILURES, TEXTS].map((fields) => [...fields]);
   assert.deepEqual(own, Object.values(cases.fields));
+});
+
+test("a document that looks encrypted is rejected", () => {
+  assert.throws(() => new DocumentBatch().put("a", Buffer.from("caxton-encrypted::x")), /reserved/);
 });
 
 test("bad keys are explained", () => {

@@ -7,7 +7,7 @@ from functools import cached_property
 
 from caxton._protocol import Message
 from caxton.encryption import PayloadCodec
-from caxton.errors import UnreadablePayload
+from caxton.errors import PayloadError, UnreadablePayload
 
 HEADER = re.compile(rb"caxton-encrypted(-text)?:(?:[0-9a-f]{32})?:")
 REFERENCE = re.compile(rb"caxton-ref:([0-9a-f]{64}):[0-9]{1,18}:[ -~]{0,128}")
@@ -17,6 +17,18 @@ _HINT = re.compile(
     "|(?:(?:Step|Effect|Child)Failed:|step|effect) '[A-Za-z0-9._:/-]{1,128}' failed"
     "|child run [0-9a-fx]{1,64}/[A-Za-z0-9._:/-]{1,128} failed"
 )
+
+
+def check_plain(data: bytes, what: str) -> None:
+    """Readers would try to decrypt such a value, and its run would wait for a key forever."""
+    if header := HEADER.match(data):
+        raise PayloadError(f"{what} begins with '{header[0].decode()}', which is reserved")
+
+
+def identity(data: bytes) -> bytes:
+    """The reference to an encrypted object changes with the key, but its fingerprint does not."""
+    header = REFERENCE.fullmatch(data) and HEADER.search(data)
+    return header[0] if header and not header[0].endswith(b"::") else data
 
 
 class Envelopes:

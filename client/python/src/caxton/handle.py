@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
 from caxton._engine.keys import kind_name
 from caxton._engine.pauses import within_quota
+from caxton._envelopes import check_plain
 from caxton._log import log
 from caxton._protocol import Message, enum_name, pb
 from caxton._runtime import blocking, blocking_iter, sleep, start_io
@@ -180,6 +181,8 @@ class Handle(Generic[Out]):
         request = pb.AnswerQuestionRequest(question_id=question.id, answer=answer, by=by, note=note)
         if question.permits:
             request.permits_sha256 = hashlib.sha256(question.permits.encode()).hexdigest()
+        check_plain(request.answer.encode(), "the answer")
+        check_plain(request.note.encode(), "the note")
         envelopes = self._client._envelopes
         envelopes.require(question.text.encode())
         if not question.choices:
@@ -260,6 +263,7 @@ class Handle(Generic[Out]):
             raise RunCancelled(task.id)
         if task.state != pb.TASK_STATE_COMPLETED:
             last = task.failures[-1] if task.failures else pb.FailedAttempt()
+            self._client._envelopes.require(last.message.encode())
             raise RunFailed(task.id, last.message or last.cause)
         result: Out = await self._client._unpack(
             task.result, self._returns, f"the result of run {self.id}"
@@ -292,6 +296,7 @@ class Handle(Generic[Out]):
             if entry.kind == pb.ENTRY_KIND_QUESTION and (
                 entry.key == key if key else entry.state == pb.EFFECT_STATE_WAITING
             ):
+                self._client._envelopes.require(entry.question.asked.text.encode())
                 return _asked(entry.key, entry.question)
         asked = [cap.question for cap in await self._caps(task) if cap.question]
         return next((each for each in asked if not key or each.key == key), None)

@@ -1,3 +1,4 @@
+import asyncio
 import base64
 from contextlib import ExitStack
 from types import SimpleNamespace
@@ -10,6 +11,7 @@ from caxton import (
     App,
     Client,
     FinalFailure,
+    PayloadError,
     RunFailed,
     UnreadablePayload,
 )
@@ -83,5 +85,57 @@ async def test_a_resume_finds_the_nested_failure(app_with):
         handle = await order.submit()
         with pytest.raises(RunFailed, match="ééé"):
             await handle.result(60)
+        with pytest.raises(UnreadablePayload, match="no key '1'"):
+            await app_with("2").remote("order").handle(handle.id).result(60)
         await handle.resume()
         await handle.result(60)
+
+
+@pytest.mark.parametrize("ids", [[], ["1"]])
+async def test_a_document_that_looks_encrypted_is_rejected(app_with, ids):
+    with pytest.raises(PayloadError, match="reserved"):
+        await app_with(*ids).client.documents.put("a", b"caxton-encrypted::x")
+
+
+@pytest.mark.long
+async def test_a_missing_key_neither_repeats_a_held_call_nor_spoils_its_result(app_with, caplog):
+    old, new, calls = app_with("1"), app_with("2", "1"), []
+    await new.client.documents.put("receipt", "a")
+
+    async def order(run) -> str:
+        async def pay(_) -> str:
+            calls.append(1)
+            return str(await run.client.documents.get("receipt"))
+
+        return await run.effect("pay", pay, hold_for="ops")
+
+    old.task(order)
+    handle = new.task(order).handle((await old.remote("order").submit()).id)
+    async with old.worker():
+        question = await handle.question(timeout=20)
+        with pytest.raises(PayloadError, match="the note begins"):
+            await handle.answer(question, "done", note="caxton-encrypted::x")
+        await handle.answer(question, "done", note="paid")
+        while "left to another worker" not in caplog.text:
+            await asyncio.sleep(0.01)
+    async with new.worker():
+        assert (await handle.result(20), calls) == ("paid", [1])
+
+
+async def test_a_stored_input_of_a_child_is_the_same_after_a_rotation(app_with, tmp_path, caplog):
+    async def child(run, text: str) -> None:
+        pass
+
+    async def parent(run) -> None:
+        await run.call("child", function, "large" * 100)
+        await run.approve("go", "Go?", permits=1)
+
+    for ids in (["1"], ["2", "1"]):
+        app = app_with(*ids, store=tmp_path, store_above=256)
+        function, handle = app.task(child), await app.task(parent).submit(id="a")
+        async with app.worker():
+            question = await handle.question(timeout=20)
+            if "2" in ids:
+                await handle.answer(question, True)
+                await handle.result(20)
+    assert "other arguments" not in caplog.text

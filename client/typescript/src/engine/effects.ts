@@ -7,6 +7,7 @@ import {
   PayloadError,
   QuotaExceeded,
   RetryAfter,
+  UnreadablePayload,
 } from "../errors.js";
 import { classify, Kind, read, record } from "../failure/index.js";
 import { asError, describe, warn } from "../failures.js";
@@ -250,6 +251,7 @@ export class Effect {
     if (live.history.settled(this.#key)) return;
     const { question } = await live.agent.call("GetQuestion", { questionId: asked.childId });
     const { answer, note, answeredBy: who } = question;
+    live.journal.envelopes.require(note);
     if (answer === "repeat") await this.#attempt(number + 1, `repeated, says ${who}`);
     else if (answer === "done")
       await this.#end({
@@ -322,7 +324,9 @@ export class Effect {
       warn(`effect '${this.#key}' failed on try ${number}: ${describe(error)}`);
     const cautious = (this.options.lookUp ?? this.options.holdFor) !== undefined;
     const doubtful =
-      kind >= (cautious ? Kind.SUSPECT : Kind.UNKNOWN) || error instanceof QuotaExceeded;
+      kind >= (cautious ? Kind.SUSPECT : Kind.UNKNOWN) ||
+      error instanceof QuotaExceeded ||
+      error instanceof UnreadablePayload;
     if (kind !== Kind.FINAL && (inDoubt || doubtful)) {
       this.#unknowns++;
       return this.#end({ number, state: UNKNOWN });

@@ -2,6 +2,7 @@ import { encode } from "../codec.js";
 import { checkOptions } from "../options.js";
 import { type Init, pb } from "../protocol/index.js";
 import { type Duration, millis } from "../time.js";
+import { checkPlain } from "../transport/envelopes.js";
 
 export interface QuestionOptions {
   /** Without choices, the answer is any text. */
@@ -55,6 +56,7 @@ export function newQuestion(text: string, options: QuestionOptions): Init<pb.New
   if (typeof choices === "string") throw new TypeError("choices must be an array of strings");
   if (approvers !== undefined && !(Array.isArray(approvers) && approvers.length))
     throw new TypeError("approvers must be an array of at least one identity");
+  checkPlain(text, "the question");
   return {
     text,
     choices,

@@ -1,5 +1,5 @@
 import type { PayloadCodec } from "../encryption.js";
-import { UnreadablePayload } from "../errors.js";
+import { PayloadError, UnreadablePayload } from "../errors.js";
 import { asError } from "../failures.js";
 import type { pb } from "../protocol/index.js";
 
@@ -63,6 +63,12 @@ export class Envelopes {
     if (hash.length === 16) return hash.toString("hex");
     throw new TypeError(`the codec's fingerprint has ${hash.length} bytes, but must have 16`);
   }
+}
+
+/** Readers would try to decrypt such a value, and its run would wait for a key forever. */
+export function checkPlain(value: Buffer | string | undefined, what: string): void {
+  const header = value && headerOf(value);
+  if (header) throw new PayloadError(`${what} begins with '${header[0]}', which is reserved`);
 }
 
 function headerOf(value: Buffer | string): RegExpExecArray | null {

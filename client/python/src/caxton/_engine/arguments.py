@@ -18,6 +18,7 @@ from uuid import UUID
 from caxton._engine.contention import name_of
 from caxton._engine.history import History
 from caxton._engine.scope import Operation
+from caxton._envelopes import identity
 from caxton._log import log
 from caxton._protocol import pb
 from caxton.errors import FinalFailure
@@ -44,7 +45,8 @@ class ArgumentGuard:
         if operation.kind == pb.ENTRY_KIND_CHILD:
             task = call[0].child.task
             # Only the turns of a loop can exchange their children.
-            call = task.queue, name_of(operation.key), task.ordering_key, zlib.crc32(task.payload)
+            checksum = zlib.crc32(identity(task.payload))
+            call = task.queue, name_of(operation.key), task.ordering_key, checksum
         elif self.state_revision >= 0 and isinstance(call[0], FunctionType):
             call = (*call, *_captured(call[0]))
         digest = operation.origin.arguments_digest = _digest(call)

@@ -25,6 +25,7 @@ from caxton.errors import (
     PayloadError,
     QuotaExceeded,
     RetryAfter,
+    UnreadablePayload,
 )
 
 # A failure with this prefix is not retried.
@@ -203,6 +204,7 @@ class Effect:
         asked = await pauses.wait_for_person(self.live, self.operation, key=key, ask=ask)
         request = pb.GetQuestionRequest(question_id=asked.child_id)
         question = (await self.live.agent.call("GetQuestion", request)).question
+        self.live.agent.references.envelopes.require(question.note.encode())
         who, self._error = question.answered_by, None
         if question.answer == "repeat":
             await self._attempt(number + 1, f"repeated, says {who}")
@@ -262,7 +264,7 @@ class Effect:
             in_doubt
             or verdict.kind is Kind.UNKNOWN
             or (verdict.kind is Kind.SUSPECT and cautious)
-            or isinstance(later, QuotaExceeded)
+            or isinstance(later, QuotaExceeded | UnreadablePayload)
         ):
             self._unknowns += 1
             await self._end(call, _UNKNOWN, failure=_CANCELLED if self.operation.abandoned else "")

@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from typing import Any, TypedDict
 
 from caxton import _codec
+from caxton._envelopes import check_plain
 from caxton._protocol import Message, pb
 from caxton._time import Duration, millis
 from caxton.errors import FinalFailure
@@ -52,6 +53,7 @@ def new_question(text: str, choices: Sequence[str], options: QuestionOptions) ->
     approvers = options.get("approvers")
     if "approvers" in options and (isinstance(approvers, str) or not approvers):
         raise TypeError("approvers must be a list of at least one identity")
+    check_plain(str(text).encode(errors="replace"), "the question")
     permits, timeout = options.get("permits"), options.get("timeout")
     return pb.NewQuestion(
         text=text,

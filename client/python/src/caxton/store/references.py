@@ -4,7 +4,7 @@ import hashlib
 import os
 from typing import Protocol
 
-from caxton._envelopes import HEADER, REFERENCE, Envelopes
+from caxton._envelopes import HEADER, REFERENCE, Envelopes, check_plain
 from caxton._runtime import in_thread
 from caxton.errors import PayloadError
 from caxton.store.folder import FolderStore
@@ -44,6 +44,8 @@ class References:
         self, data: bytes, what: str = "the value", limit: int = 1 << 20, sealed: bool = False
     ) -> bytes:
         """Returns what the cluster should store. Raises PayloadError if that exceeds the limit."""
+        if not sealed:
+            check_plain(data, what)
         if self._store is None:
             if len(data) > limit:
                 raise PayloadError(

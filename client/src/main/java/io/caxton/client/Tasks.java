@@ -6,6 +6,7 @@ import io.caxton.client.batch.SubmitAll;
 import io.caxton.client.batch.TaskBatches;
 import io.caxton.client.batch.TaskGets;
 import io.caxton.client.call.Calls;
+import io.caxton.client.envelope.Envelopes;
 import io.caxton.client.failure.CallFailure;
 import io.caxton.client.store.References;
 import io.caxton.client.trace.Traced;
@@ -60,6 +61,7 @@ public final class Tasks {
    * there already. Gathered with other callers' submits.
    */
   public CompletableFuture<Submitted> submit(NewTask task) {
+    Envelopes.checkPlain(task.getPayload(), "the payload");
     return submits.offer(calls.references().slim(Traced.task(task)));
   }
 
@@ -72,6 +74,7 @@ public final class Tasks {
    * With ids of the caller's choice the same list may simply be submitted again.
    */
   public CompletableFuture<SubmitTasksResponse> submitAll(List<NewTask> tasks) {
+    tasks.forEach(task -> Envelopes.checkPlain(task.getPayload(), "a payload"));
     return new SubmitAll(calls, fleet, calls.references().slimAll(Traced.tasks(tasks))).run();
   }
 

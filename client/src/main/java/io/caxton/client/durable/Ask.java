@@ -1,6 +1,7 @@
 package io.caxton.client.durable;
 
 import io.caxton.client.codec.Codec;
+import io.caxton.client.envelope.Envelopes;
 import io.caxton.v1.NewQuestion;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -15,7 +16,9 @@ public final class Ask {
   }
 
   public static Ask of(String text) {
-    return new Ask(NewQuestion.newBuilder().setText(text));
+    NewQuestion.Builder question = NewQuestion.newBuilder().setText(text);
+    Envelopes.checkPlain(question.getTextBytes(), "the question");
+    return new Ask(question);
   }
 
   /** Names the person or role that should answer. This filters lists and is not access control. */

@@ -8,6 +8,7 @@ import io.caxton.client.agent.effect.Keys;
 import io.caxton.client.agent.life.AgentLife;
 import io.caxton.client.agent.life.Lives;
 import io.caxton.client.codec.Codec;
+import io.caxton.client.envelope.Envelopes;
 import io.caxton.client.run.Budgets;
 import io.caxton.v1.ChangeTasksRequest;
 import io.caxton.v1.ChangeTasksResponse;
@@ -374,6 +375,7 @@ public final class RunHandle<O> {
           task.getFailuresCount() == 0
               ? FailedAttempt.getDefaultInstance()
               : task.getFailuresList().getLast();
+      new Envelopes(client.references().codec()).require(last.getMessageBytes());
       throw new RunFailed(
           task.getId(), last.getMessage().isEmpty() ? last.getCause() : last.getMessage());
     }

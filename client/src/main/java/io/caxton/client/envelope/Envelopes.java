@@ -22,6 +22,14 @@ public record Envelopes(Optional<PayloadCodec> codec) {
               + "|(?:(?:Step|Effect|Child)Failed:|step|effect) '[A-Za-z0-9._:/-]{1,128}' failed"
               + "|child run [0-9a-fx]{1,64}/[A-Za-z0-9._:/-]{1,128} failed");
 
+  /** Readers would try to decrypt such a value, and its run would wait for a key forever. */
+  public static void checkPlain(ByteString value, String what) {
+    if (Envelope.is(value)) {
+      String header = value.substring(0, Envelope.headerBytes(value)).toStringUtf8();
+      throw new IllegalArgumentException(what + " begins with '" + header + "', which is reserved");
+    }
+  }
+
   public ByteString seal(ByteString value, Optional<String> context) {
     if (codec.isEmpty()) {
       return value;

@@ -1,6 +1,7 @@
 package io.caxton.client.run;
 
 import io.caxton.client.call.Calls;
+import io.caxton.client.envelope.Envelopes;
 import io.caxton.v1.AnswerQuestionRequest;
 import io.caxton.v1.AnswerQuestionResponse;
 import io.caxton.v1.AskQuestionRequest;
@@ -38,6 +39,8 @@ public final class Questions {
    * Fails with QUESTION_CLOSED, which names who was first, unless it counts. Sets call and fleet.
    */
   public CompletableFuture<AnswerQuestionResponse> answer(AnswerQuestionRequest request) {
+    Envelopes.checkPlain(request.getAnswerBytes(), "the answer");
+    Envelopes.checkPlain(request.getNoteBytes(), "the note");
     if (calls.references().codec().isEmpty()) {
       return send(request);
     }

@@ -304,7 +304,8 @@ final class Effect {
     boolean mayHaveActed =
         verdict.kind() == Kind.UNKNOWN
             || (verdict.kind() == Kind.SUSPECT && isCautious())
-            || later.orElse(null) instanceof QuotaExceeded;
+            || later.orElse(null) instanceof QuotaExceeded
+            || RetryRequests.unreadable(thrown).isPresent();
     if (call instanceof AdapterCall adapter
         && (adapter.neverStarted(thrown)
             || (adapter.isRejection(thrown) && !mayHaveActed && later.isEmpty()))) {

@@ -8,6 +8,7 @@ import io.caxton.client.CaxtonException;
 import io.caxton.client.agent.FinalFailure;
 import io.caxton.client.agent.OperationFailed;
 import io.caxton.client.agent.failure.Failure;
+import io.caxton.text.Envelope;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.RecordStep;
 import io.caxton.v1.RecordedEffect;
@@ -65,6 +66,10 @@ public final class Results {
 
   /** Returns what the cluster keeps of a result. */
   static ByteString store(Invocation live, ByteString given) {
+    if (Envelope.is(given)) {
+      throw new UnusableResult(
+          "its result begins with 'caxton-encrypted', which is reserved", ByteString.EMPTY);
+    }
     ByteString slim = slim(live, given);
     if (slim.size() > BYTES_MAX) {
       throw tooLarge(given, BYTES_MAX);
