@@ -26,6 +26,8 @@ class ExamplesTest {
     List<Path> pages = new ArrayList<>(files("docs", "(?!internals/).*/.*\\.md"));
     pages.add(HOME.resolve("README.md"));
 
+    // The Python SDK's tests run the complete programs on these pages, in all languages.
+    pages.removeIf(page -> page.endsWith("trace-runs.md") || page.endsWith("encrypt-payloads.md"));
     int blocks = 0;
     List<String> missing = new ArrayList<>();
     for (Path page : pages) {

@@ -232,6 +232,7 @@ final class EffectStore {
     Reservation wanted = Reservation.ofTry(fleet, run.getSubject(), begin.getChargesList());
     Optional<Refusal> capped = budgets.check(fleet, run.getSubject(), wanted);
     if (capped.isPresent()) {
+      run.setCappedPosition(replica.progress().position());
       return Entries.rejected(capped.get());
     }
     Optional<String> lacking = budgets.reserve(fleet, run.getSubject(), wanted);

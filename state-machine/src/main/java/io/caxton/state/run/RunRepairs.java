@@ -169,7 +169,12 @@ public final class RunRepairs implements TaskFollower {
                 })
             .toList();
     RunFamily family = family(fleet, List.of());
-    if (old.isEmpty() || old.stream().noneMatch(family.plan(run.getId(), failure)::retries)) {
+    boolean cappedEarlier =
+        task.getFence() < run.getCappedPosition()
+            && run.getCappedPosition() < run.getResumedPosition()
+            && TaskPhase.isGranted(task);
+    if (!cappedEarlier
+        && (old.isEmpty() || old.stream().noneMatch(family.plan(run.getId(), failure)::retries))) {
       return false;
     }
     replica.afterwards(
@@ -354,6 +359,10 @@ public final class RunRepairs implements TaskFollower {
             entry.getChildId(),
             row -> Entries.withOutcome(row, outcome));
       } else {
+        if (child.getCapsCount() > 0) {
+          // It may have reached the old limit without having reported its failure yet.
+          noteResume(fleet, child);
+        }
         resumeChildrenAfterwards(fleet, child.getRunId(), forced);
       }
     }

@@ -23,6 +23,7 @@ import io.caxton.v1.RunItem;
 import io.caxton.v1.RunResult;
 import io.caxton.v1.SpendingCap;
 import io.caxton.v1.Suspend;
+import io.caxton.v1.TaskState;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -174,6 +175,21 @@ class SpendingCapTest extends RunFixture {
     grant = grantChild();
     send(begin("b", estimated));
     assertThat(cap().getReserved()).isEqualTo(70_000 + 9 * 4_000 + 50_000);
+  }
+
+  @Test
+  void shouldResumeAChildThatReportsTheOldLimitAfterTheResume() {
+    start(limit(10));
+    send(child("c", false));
+    kill(grant);
+    grant = grantChild();
+    assertReached(begin("a", cost(11)));
+    redrive("root");
+    kill(grant);
+    grant = grantChild();
+    assertReached(begin("a", cost(11)));
+    kill(grant);
+    assertThat(replica.task(grant.getTaskId()).getState()).isEqualTo(TaskState.TASK_STATE_DEAD);
   }
 
   @Test
