@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,6 +44,7 @@ class SearchCostTest {
   private int submitted;
 
   @Test
+  @Tag("long")
   void shouldReadAboutAsMuchAmongTenTimesTheTasks() throws Exception {
     replica.raiseLevel();
     SnapshotStore store = SnapshotStore.open(directory);
