@@ -21,11 +21,13 @@ export interface ErasedRuns {
   /** The descendants, forks and notices besides the selected runs. */
   related: number;
   questions: number;
+  /** The documents that the runs own, such as their LangGraph threads. */
+  documents: number;
   /** The parents that keep an erased child's outcome, because their replay needs it. */
   keptBy: string[];
   /** The erasure is incomplete if this has entries. */
   rejected: Record<string, CaxtonError>;
-  /** Set if a preview reached its counting limit, so that `related` and `questions` are lower bounds. */
+  /** Set if a preview reached its counting limit, so that its counts are lower bounds. */
   truncated?: true;
 }
 
@@ -91,11 +93,19 @@ export class Runs {
     checkOptions(options, ["preview"]);
     const preview = options.preview ?? false;
     const request = { filter: selection(filter), change: pb.TaskChange.ERASE, preview };
-    const erased: ErasedRuns = { selected: 0, related: 0, questions: 0, keptBy: [], rejected: {} };
+    const erased: ErasedRuns = {
+      selected: 0,
+      related: 0,
+      questions: 0,
+      documents: 0,
+      keptBy: [],
+      rejected: {},
+    };
     for await (const page of this.#client.transport.pages("ChangeTasks", request)) {
       erased.selected += preview ? page.matching : page.changed;
       erased.related += page.erasure.relatedTasks;
       erased.questions += page.erasure.questions;
+      erased.documents += page.erasure.documents;
       erased.keptBy.push(...page.erasure.keptBy);
       for (const { taskId, refusal } of page.refused) erased.rejected[taskId] = refused(refusal);
       if (page.erasure.truncated) erased.truncated = true;

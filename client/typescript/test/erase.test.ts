@@ -12,7 +12,7 @@ cases(0, {
     const child = await runs.erase({ parent: handle.id }, { preview: true });
     assert.deepEqual(child.keptBy, [handle.id]);
     assert.equal((await runs.erase({ labels: { customer: "17" } })).selected, 0);
-    const tree = { selected: 1, related: 1, questions: 0, keptBy: [], rejected: {} };
+    const tree = { selected: 1, related: 1, questions: 0, documents: 0, keptBy: [], rejected: {} };
     assert.deepEqual(await runs.erase({ id: handle.id }, { preview: true }), tree);
     assert.deepEqual(await runs.erase({ id: handle.id }), tree);
     assert((await runs.find().next()).done);

@@ -201,8 +201,10 @@ class Documents:
     scan_sync = blocking_iter(scan)
     keys_sync = blocking_iter(keys)
 
-    async def _write(self, batch: DocumentBatch, attempt: Attempt | None) -> Message:
-        request = pb.WriteDocumentsRequest()
+    async def _write(
+        self, batch: DocumentBatch, attempt: Attempt | None, owned: Iterable[str] = ()
+    ) -> Message:
+        request = pb.WriteDocumentsRequest(owned_prefixes=owned)
         await batch._add_to(request.writes, self._client)
 
         async def send() -> Message:

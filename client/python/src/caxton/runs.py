@@ -33,7 +33,7 @@ class ErasedRuns:
 
     The parents in `kept_by` keep an erased child's outcome, because their replay needs it.
     The erasure is incomplete if anything is `rejected`. A preview is `truncated` if it reached
-    its counting limit, so that `related` and `questions` are lower bounds.
+    its counting limit, so that `related`, `questions` and `documents` are lower bounds.
     """
 
     selected: int
@@ -42,6 +42,7 @@ class ErasedRuns:
     kept_by: list[str]
     rejected: dict[str, CaxtonError]
     truncated: bool = False
+    documents: int = 0
 
 
 @dataclass(frozen=True)
@@ -122,6 +123,7 @@ class Runs:
             list(report.kept_by),
             {each.task_id: refused(each.refusal) for page in pages for each in page.refused},
             report.truncated,
+            report.documents,
         )
 
     erase_sync = blocking(erase)

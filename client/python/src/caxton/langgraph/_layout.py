@@ -47,6 +47,12 @@ def path(*parts: object) -> str:
     return key
 
 
+def own_thread(run: str) -> list[str]:
+    """The prefixes of the thread that is named after a served run."""
+    part = path(run)
+    return [CHECKPOINTS + part, VALUES + part, THREADS + part, RUNS + part + part]
+
+
 def head_key(key: str) -> str:
     """The key of the checkpoint to which a key below CHECKPOINTS belongs."""
     return "/".join(key.split("/")[:4]) + "/"

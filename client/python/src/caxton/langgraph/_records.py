@@ -9,13 +9,13 @@ from __future__ import annotations
 import hashlib
 import zlib
 from collections.abc import AsyncIterator, Callable, Iterable, Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 
 import ormsgpack
 
 from caxton.documents import Attempt, Document, DocumentBatch, Documents
-from caxton.errors import NotFound, RevisionMismatch
+from caxton.errors import CaxtonError, NotFound, RevisionMismatch
 
 _CHUNKS = "chunks/"
 _CHUNK_BYTES = 950_000
@@ -50,6 +50,12 @@ class Records:
     fenced_by: Attempt | None
     # Adds conditions or writes to every batch.
     guard: Callable[[DocumentBatch], object] = lambda _: None
+    # The prefixes of `own` that the cluster has yet to learn. Copies share the list.
+    unclaimed: list[str] = field(default_factory=list)
+
+    def own(self, *prefixes: str) -> None:
+        """Has these records erased with the fencing run, from its first write to one of them."""
+        self.unclaimed.extend(self.root + kind + p for p in prefixes for kind in ("", _CHUNKS))
 
     async def put(self, records: Mapping[str, Record]) -> None:
         """Writes the records in order, in one request if they fit."""
@@ -121,6 +127,16 @@ class Records:
     async def send(self, batch: DocumentBatch) -> int:
         if batch:
             self.guard(batch)
+        owned = tuple(self.unclaimed)
+        if owned and any(key.startswith(owned) for key in batch._writes):
+            try:
+                response = await self.documents._write(batch, self.fenced_by, owned)
+                self.unclaimed.clear()
+                return int(response.revision)
+            except CaxtonError as error:
+                if error.reason != "UNSUPPORTED":  # Below feature level 12, nothing is owned.
+                    raise
+                self.unclaimed.clear()
         return await self.documents.write(batch, fenced_by=self.fenced_by)
 
     async def _load(self, document: Document) -> Record:

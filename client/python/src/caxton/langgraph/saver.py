@@ -70,7 +70,9 @@ class CaxtonSaver(BaseCheckpointSaver[str]):
 
     def _fenced(self, client: Client, attempt: Attempt) -> CaxtonSaver:
         saver = copy.copy(self)
-        saver._records = Records(client.documents, self._records.root, attempt)
+        saver._records = Records(
+            client.documents, self._records.root, attempt, unclaimed=[*self._records.unclaimed]
+        )
         saver._threads = Threads(client, saver._records, self._threads.ttl)
         return saver
 

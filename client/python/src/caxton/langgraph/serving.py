@@ -20,6 +20,7 @@ from caxton._time import Duration
 from caxton.app import App
 from caxton.errors import CaxtonError, FinalFailure, RetryAfter
 from caxton.function import Function
+from caxton.langgraph._layout import own_thread
 from caxton.langgraph._served import hooks
 from caxton.langgraph._served.answers import Answers
 from caxton.langgraph._served.branches import merge_stopped
@@ -81,6 +82,9 @@ def serve_graph(
     async def final_state(run: Run, graph_input: Any) -> Any:
         run._live.framework_keys = node_keys
         fenced = saver._fenced(run.client, run)
+        if run.ordering_key != run.id:
+            # Only a fork or a run without an ordering key writes this thread.
+            fenced._records.own(*own_thread(run.id))
         has_run = "thread" in run._live.history.entries
         # These are recorded, because a fork has a new id.
         ids: dict[str, Any] = await run.step("thread", _new_ids, run, fenced, graph.channels)

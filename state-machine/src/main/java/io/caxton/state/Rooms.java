@@ -136,7 +136,9 @@ final class Rooms {
                   new ApartRoom(
                       stores.replica, stores.values, stores.conflicts, commits(stores).late())),
           new Noun<>(
-              DocumentRoom.COMMANDS, stores -> new DocumentRoom(stores.replica, stores.documents)),
+              DocumentRoom.COMMANDS,
+              stores ->
+                  new DocumentRoom(stores.replica, stores.documents, stores.erasure.documents())),
           // Last, so that it waits for the deletions of all other rooms.
           new Noun<>(ScrubRoom.COMMANDS, stores -> stores.scrubs));
 

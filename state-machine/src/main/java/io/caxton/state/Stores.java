@@ -21,6 +21,7 @@ import io.caxton.state.queue.QueueStore;
 import io.caxton.state.queue.TaskStore;
 import io.caxton.state.quota.QuotaRoom;
 import io.caxton.state.replica.Replica;
+import io.caxton.state.run.OwnedDocuments;
 import io.caxton.state.run.RunContinuations;
 import io.caxton.state.run.RunErasure;
 import io.caxton.state.run.RunRepairs;
@@ -88,12 +89,18 @@ final class Stores {
     groups = new GroupStore(replica, tasks, submits, waits, mail);
     runs = new RunStore(replica, waits, tasks, submits, budgets, questions, groups);
     repairs = new RunRepairs(replica, tasks, waits, runs);
-    erasure =
-        new RunErasure(
-            replica, tasks, waits, questions, runs, new OutcomeErasure(conversations, mailRouting));
     conflicts = new ConflictStore(replica);
     values = new ValueStore(replica, conflicts);
     documents = new DocumentStore(replica);
+    erasure =
+        new RunErasure(
+            replica,
+            tasks,
+            waits,
+            questions,
+            runs,
+            new OutcomeErasure(conversations, mailRouting),
+            new OwnedDocuments(replica, runs, documents));
     access = new AccessStore(replica);
     audit = new AuditLog(replica, Commands::kind);
     List.of(

@@ -239,6 +239,7 @@ final class Erasures {
               result -> {
                 ChangedTasks done = result.reply().getChangeFoundTasks();
                 report.setRelatedTasks(report.getRelatedTasks() + done.getChanged());
+                report.setDocuments(report.getDocuments() + done.getErasedDocuments());
                 return delete(items.subList(done.getProcessed(), items.size()));
               });
     }

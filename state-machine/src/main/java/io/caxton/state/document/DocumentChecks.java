@@ -17,6 +17,8 @@ import java.util.Set;
 
 /** Validates requests for documents. */
 public final class DocumentChecks {
+  public static final int OWNED_PREFIXES_MAX = 8;
+
   private static final int KEY_BYTES_MAX = 1_024;
   private static final int VALUE_BYTES_MAX = 1 << 20;
   private static final long TTL_MILLIS_MAX = 3_653 * 86_400_000L;
@@ -30,6 +32,13 @@ public final class DocumentChecks {
     writes(checks, "writes", request.getWritesList());
     if (request.hasTaskFence()) {
       fence(checks, request.getTaskFence());
+    } else if (request.getOwnedPrefixesCount() > 0) {
+      checks.fail(Path.ROOT, "task_fence", "not given", "owned_prefixes requires it");
+    }
+    checks.countMax(
+        Path.ROOT, "owned_prefixes", request.getOwnedPrefixesCount(), OWNED_PREFIXES_MAX);
+    for (int i = 0; i < request.getOwnedPrefixesCount() && !checks.failed(); i++) {
+      key(checks, Path.ROOT, "owned_prefixes[" + i + "]", request.getOwnedPrefixes(i));
     }
   }
 

@@ -78,6 +78,13 @@ public final class DocumentReads {
     return rows.hasNext() ? page.setNextPageToken(token(request, lastKey)) : page;
   }
 
+  public static Stream<String> keys(State state, String fleet, String prefix) {
+    return remaining(
+            state.fleet(fleet), ListDocumentsRequest.newBuilder().setPrefix(prefix).build())
+        .filter(row -> DocumentStore.isLive(row, state.wallMillis()))
+        .map(row -> row.getDocument().getKey());
+  }
+
   private static Stream<StoredDocument> remaining(FleetView fleet, ListDocumentsRequest request) {
     byte[] prefix = DocumentKeys.startingWith(request.getPrefix());
     byte[] from = DocumentKeys.exactly(request.getStartKey());

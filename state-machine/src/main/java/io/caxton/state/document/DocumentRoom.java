@@ -15,10 +15,12 @@ import io.caxton.v1.Command;
 import io.caxton.v1.DocumentWrite;
 import io.caxton.v1.PurgeDocumentsRequest;
 import io.caxton.v1.PurgeDocumentsResponse;
+import io.caxton.v1.Refusal;
 import io.caxton.v1.Reply;
 import io.caxton.v1.WriteDocumentsRequest;
 import io.caxton.v1.WriteDocumentsResponse;
 import java.util.List;
+import java.util.Optional;
 
 /** The commands and the expiry of documents. */
 public final class DocumentRoom implements Room {
@@ -32,12 +34,19 @@ public final class DocumentRoom implements Room {
                   Footprint.BY_PRIORITY, Demand::exempt, Audit.of("prefix", "all", "reply.deleted"))
               .with(DocumentChecks::check, room -> room::purge));
 
+  /** Records the prefixes that a running task owns. */
+  public interface Owners {
+    Optional<Refusal> claim(Fleet fleet, String taskId, List<String> prefixes);
+  }
+
   private final Replica replica;
   private final DocumentStore documents;
+  private final Owners owners;
 
-  public DocumentRoom(Replica replica, DocumentStore documents) {
+  public DocumentRoom(Replica replica, DocumentStore documents, Owners owners) {
     this.replica = replica;
     this.documents = documents;
+    this.owners = owners;
   }
 
   private Reply write(WriteDocumentsRequest request) {
@@ -46,6 +55,12 @@ public final class DocumentRoom implements Room {
         fleet ->
             documents
                 .check(fleet, request.getTaskFence(), "writes", request.getWritesList())
+                .or(
+                    () ->
+                        owners.claim(
+                            fleet,
+                            request.getTaskFence().getTaskId(),
+                            request.getOwnedPrefixesList()))
                 .map(Refusals::reply)
                 .orElseGet(() -> apply(fleet, request)));
   }

@@ -175,7 +175,7 @@ public final class DocumentStore {
     return isLive(row, progress.wallMillis());
   }
 
-  PurgeDocumentsResponse.Builder purge(Fleet fleet, String prefix) {
+  public PurgeDocumentsResponse.Builder purge(Fleet fleet, String prefix) {
     DiskTable<StoredDocument> table = fleet.table(FleetTable.DOCUMENTS);
     byte[] range = DocumentKeys.startingWith(prefix);
     int deleted = 0;

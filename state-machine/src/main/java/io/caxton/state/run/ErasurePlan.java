@@ -1,6 +1,7 @@
 package io.caxton.state.run;
 
 import io.caxton.state.conversation.OutcomeErasure;
+import io.caxton.state.document.DocumentReads;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.fleet.FleetView;
 import io.caxton.state.hash.Hash64;
@@ -111,8 +112,14 @@ public final class ErasurePlan {
             request,
             selected.get().map(task -> RunErasure.tombstone(task, state.wallMillis())),
             eachRow);
+    int documents = plan.countDocuments();
     boolean truncated =
-        List.of(plan.tombstones.size(), plan.tasks.size(), plan.runs.size(), plan.questions.size())
+        List.of(
+                plan.tombstones.size(),
+                plan.tasks.size(),
+                plan.runs.size(),
+                plan.questions.size(),
+                documents)
             .contains(ROWS_MAX);
     selected
         .get()
@@ -126,8 +133,20 @@ public final class ErasurePlan {
         .setTruncated(truncated)
         .setRelatedTasks(plan.tasks.size())
         .setQuestions(plan.questions.size())
+        .setDocuments(documents)
         .addAllKeptBy(plan.keptBy())
         .build();
+  }
+
+  private int countDocuments() {
+    return (int)
+        runs.stream()
+            .flatMap(id -> fleet.row(FleetTable.RUNS, id).getOwnedPrefixesList().stream())
+            .peek(prefix -> eachRow.run())
+            .flatMap(prefix -> DocumentReads.keys(state, fleetName, prefix))
+            .distinct()
+            .limit(ROWS_MAX)
+            .count();
   }
 
   private int size() {

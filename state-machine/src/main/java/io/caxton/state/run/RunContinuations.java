@@ -32,7 +32,7 @@ public record RunContinuations(Replica replica, Waits waits, RunStore runs)
             ended.getOriginWallMillis(),
             next.getPayload().isEmpty()));
     StoredRun empty = runs.rows.get(fleet, next.getRunId());
-    StoredRun.Builder run = empty.toBuilder();
+    StoredRun.Builder run = empty.toBuilder().addAllOwnedPrefixes(ended.getOwnedPrefixesList());
     // The two rows exchange their orders, which are part of their index keys.
     runs.rows.remove(fleet, empty);
     returnUnseenSignals(fleet, ended, seen);

@@ -39,7 +39,8 @@ public record RunErasure(
     Waits waits,
     QuestionStore questions,
     RunStore runs,
-    OutcomeErasure mail) {
+    OutcomeErasure mail,
+    OwnedDocuments documents) {
 
   /**
    * False for a task that has taken the id of the one that was found. A resume may move a task's
@@ -103,7 +104,7 @@ public record RunErasure(
           }
         }
         case QUESTION_ID -> eraseQuestion(fleet, item.getQuestionId());
-        case RUN_ID -> eraseRun(fleet, item.getRunId());
+        case RUN_ID -> eraseRun(fleet, item.getRunId(), done);
         case MESSAGE, SHARED_MESSAGE -> mail.erase(fleet, item, request);
         case TOMBSTONE ->
             replica.backlog().remove(fleet, StoredJob.Kind.KIND_ERASED_TASK, item.getTombstone());
@@ -166,11 +167,13 @@ public record RunErasure(
     questions.discard(fleet, question);
   }
 
-  private void eraseRun(Fleet fleet, String runId) {
+  private void eraseRun(Fleet fleet, String runId, ChangedTasks.Builder done) {
     StoredRun run = runs.rows.get(fleet, runId);
     if (run != null && !RunRetention.hasTask(fleet, run)) {
       stop(fleet, run);
-      runs.retention.forget(fleet, runs.rows.get(fleet, runId));
+      if (documents.erase(fleet, run, done)) {
+        runs.retention.forget(fleet, runs.rows.get(fleet, runId));
+      }
     }
   }
 

@@ -95,6 +95,7 @@ public final class RunErase extends ClientCommand {
       ErasureReport report = yes ? erase(client, selection) : preview(client, selection);
       related += report.getRelatedTasks();
       questions += report.getQuestions();
+      documents += report.getDocuments();
       truncated |= report.getTruncated();
       keptBy.addAll(report.getKeptByList());
       if (!ids.isEmpty() && matching + related == before) {
@@ -243,7 +244,7 @@ public final class RunErase extends ClientCommand {
                 Text.plural(yes ? changed : matching, "run"),
                 atLeast + Text.plural(related, "related task"),
                 atLeast + Text.plural(questions, "question"),
-                Text.plural(documents, "document"),
+                atLeast + Text.plural(documents, "document"),
                 yes ? "erased." : "would be erased. Add --yes to confirm."));
     if (yes) {
       lines.add("To remove the bytes from the nodes' files, run 'caxton cluster scrub'.");
