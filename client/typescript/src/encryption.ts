@@ -16,17 +16,17 @@ export interface PayloadCodec {
 
 /** AES-256-GCM with key ids, in the format that the Java and Python SDKs also use. */
 export class AesGcmCodec implements PayloadCodec {
-  readonly #keys: Map<string, Buffer>;
+  readonly #keys: Map<string, Buffer[]>;
   readonly #fingerprintKey: Buffer;
   readonly #current: string;
 
   /**
    * Takes the text of a key file: lines of ID=BASE64. One id is "fingerprint", and the first of the
-   * other keys encrypts.
+   * other keys encrypts. Keys that share an id are tried in turn.
    */
   constructor(keys: string) {
     this.#keys = parse(keys);
-    const fingerprintKey = this.#keys.get("fingerprint");
+    const fingerprintKey = this.#keys.get("fingerprint")?.[0];
     this.#keys.delete("fingerprint");
     const [current] = this.#keys.keys();
     if (!fingerprintKey || !current)
@@ -53,7 +53,7 @@ export class AesGcmCodec implements PayloadCodec {
     const id = this.#current;
     const nonce =
       context === undefined ? randomBytes(NONCE_BYTES) : this.#mac(data, context).subarray(16, 28);
-    const cipher = createCipheriv("aes-256-gcm", this.#keys.get(id)!, nonce).setAAD(
+    const cipher = createCipheriv("aes-256-gcm", this.#keys.get(id)![0]!, nonce).setAAD(
       Buffer.from(id),
     );
     const encrypted = [cipher.update(data), cipher.final(), cipher.getAuthTag()];
@@ -64,15 +64,18 @@ export class AesGcmCodec implements PayloadCodec {
     const id = /^[\w.-]{1,32}(?=:)/.exec(String.fromCharCode(...data.subarray(0, 33)))?.[0] ?? "";
     const start = id.length + 1 + NONCE_BYTES;
     if (!id || data.length < start + TAG_BYTES) throw new Error("it was written by another codec");
-    const key = this.#keys.get(id);
-    if (!key) throw new Error(`this client has no key '${id}'`);
-    const cipher = createDecipheriv("aes-256-gcm", key, data.subarray(id.length + 1, start));
-    cipher.setAAD(Buffer.from(id)).setAuthTag(data.subarray(-TAG_BYTES));
-    try {
-      return Buffer.concat([cipher.update(data.subarray(start, -TAG_BYTES)), cipher.final()]);
-    } catch {
-      throw new Error(`the key '${id}' is wrong, or the value was altered`);
+    const keys = this.#keys.get(id);
+    if (!keys) throw new Error(`this client has no key '${id}'`);
+    for (const key of keys) {
+      const cipher = createDecipheriv("aes-256-gcm", key, data.subarray(id.length + 1, start));
+      cipher.setAAD(Buffer.from(id)).setAuthTag(data.subarray(-TAG_BYTES));
+      try {
+        return Buffer.concat([cipher.update(data.subarray(start, -TAG_BYTES)), cipher.final()]);
+      } catch {
+        // Another key with this id may match.
+      }
     }
+    throw new Error(`the key '${id}' is wrong, or the value was altered`);
   }
 
   fingerprint(data: Uint8Array, context: string): Uint8Array {
@@ -88,9 +91,9 @@ export class AesGcmCodec implements PayloadCodec {
   }
 }
 
-function parse(text: string): Map<string, Buffer> {
+function parse(text: string): Map<string, Buffer[]> {
   if (typeof text !== "string") throw new TypeError("keys must be the text of a key file");
-  const keys = new Map<string, Buffer>();
+  const keys = new Map<string, Buffer[]>();
   for (const [index, line] of text.split("\n").entries()) {
     if (/^\s*(#|$)/.test(line)) continue;
     const [, id, key] = /^([\w.-]{1,32}) *= *([A-Za-z0-9+/]{43}=)$/.exec(line.trim()) ?? [];
@@ -98,8 +101,7 @@ function parse(text: string): Map<string, Buffer> {
       throw new TypeError(
         `line ${index + 1} of the keys must be ID=KEY, with an id of 1 to 32 characters of [A-Za-z0-9._-] and a key of 32 bytes in Base64`,
       );
-    if (keys.has(id)) throw new TypeError(`the key id '${id}' is used twice`);
-    keys.set(id, Buffer.from(key, "base64"));
+    keys.set(id, [...(keys.get(id) ?? []), Buffer.from(key, "base64")]);
   }
   return keys;
 }

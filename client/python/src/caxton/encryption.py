@@ -4,6 +4,7 @@ import base64
 import hmac
 import os
 import re
+from contextlib import suppress
 from pathlib import Path
 from typing import Protocol
 
@@ -29,19 +30,19 @@ class AesGcmCodec:
     """AES-256-GCM with key ids, in the format that the Java and TypeScript SDKs also use.
 
     `keys` is the text of a key file: lines of ID=BASE64. One id is "fingerprint", and the first
-    of the other keys encrypts.
+    of the other keys encrypts. Keys that share an id are tried in turn.
     """
 
     def __init__(self, keys: str) -> None:
         try:
             from cryptography.hazmat.primitives.ciphers.aead import AESGCM
         except ImportError:
-            raise ImportError("AES-GCM needs: pip install 'caxton-sdk[encryption]'") from None
+            raise ImportError("AES-GCM needs: pip install cryptography") from None
         parsed = _parse(keys)
-        self._fingerprint_key = parsed.pop("fingerprint", b"")
+        self._fingerprint_key = parsed.pop("fingerprint", [b""])[0]
         if not self._fingerprint_key or not parsed:
             raise ValueError("the keys need a line fingerprint=KEY and at least one other key")
-        self._ciphers = {id.encode(): AESGCM(key) for id, key in parsed.items()}
+        self._ciphers = {id.encode(): list(map(AESGCM, same)) for id, same in parsed.items()}
 
     @classmethod
     def from_file(cls, file: str | os.PathLike[str]) -> "AesGcmCodec":
@@ -53,9 +54,9 @@ class AesGcmCodec:
             raise ValueError(f"cannot read {file}") from None
 
     def encode(self, data: bytes, context: str | None = None) -> bytes:
-        id, cipher = next(iter(self._ciphers.items()))
+        id, ciphers = next(iter(self._ciphers.items()))
         nonce = os.urandom(12) if context is None else self._mac(data, context)[16:28]
-        return id + b":" + nonce + cipher.encrypt(nonce, data, id)
+        return id + b":" + nonce + ciphers[0].encrypt(nonce, data, id)
 
     def decode(self, data: bytes) -> bytes:
         from cryptography.exceptions import InvalidTag
@@ -65,12 +66,10 @@ class AesGcmCodec:
         id, nonce = header.groups()
         if id not in self._ciphers:
             raise ValueError(f"this client has no key '{id.decode()}'")
-        try:
-            return self._ciphers[id].decrypt(nonce, data[header.end() :], id)
-        except InvalidTag:
-            raise ValueError(
-                f"the key '{id.decode()}' is wrong, or the value was altered"
-            ) from None
+        for cipher in self._ciphers[id]:
+            with suppress(InvalidTag):
+                return cipher.decrypt(nonce, data[header.end() :], id)
+        raise ValueError(f"the key '{id.decode()}' is wrong, or the value was altered")
 
     def fingerprint(self, data: bytes, context: str) -> bytes:
         """16 bytes that survive a key rotation. The cluster compares them if an id is reused."""
@@ -81,10 +80,10 @@ class AesGcmCodec:
         return hmac.digest(self._fingerprint_key, b"%d:%b%b" % (len(id), id, data), "sha256")
 
 
-def _parse(text: str) -> dict[str, bytes]:
+def _parse(text: str) -> dict[str, list[bytes]]:
     if not isinstance(text, str):
         raise TypeError("keys must be the text of a key file; for a path, use from_file")
-    keys: dict[str, bytes] = {}
+    keys: dict[str, list[bytes]] = {}
     for number, line in enumerate(map(str.strip, text.lstrip("\ufeff").splitlines()), 1):
         if not line or line.startswith("#"):
             continue
@@ -93,7 +92,5 @@ def _parse(text: str) -> dict[str, bytes]:
                 f"line {number} of the keys must be ID=KEY, with an id of 1 to 32 characters of"
                 " [A-Za-z0-9._-] and a key of 32 bytes in Base64"
             )
-        if key[1] in keys:
-            raise ValueError(f"the key id '{key[1]}' is used twice")
-        keys[key[1]] = base64.b64decode(key[2])
+        keys.setdefault(key[1], []).append(base64.b64decode(key[2]))
     return keys

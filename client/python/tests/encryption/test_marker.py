@@ -40,9 +40,9 @@ def own_server(tmp_path_factory):
 def use_keys(tmp_path, monkeypatch):
     """Sets the keys of the clients and processes that start next."""
 
-    def use(*ids, wrong=False):
-        file = tmp_path / f"keys-{'-'.join(ids)}-{wrong}"
-        file.write_text(keys(*ids, wrong=wrong))
+    def use(*ids, wrong=False, stray=()):
+        file = tmp_path / f"keys-{'-'.join(ids)}-{wrong}-{len(stray)}"
+        file.write_text(keys(*ids, wrong=wrong) + keys(*stray, wrong=True))
         monkeypatch.setenv(VARIABLE, str(file) if ids else "")
 
     return use
@@ -101,8 +101,8 @@ def test_a_run_outlasts_workers_with_bad_keys(sdk, server, use_keys, tmp_path):
     log, command = tmp_path / "log", WORKERS[sdk]()
 
     @contextmanager
-    def worker(*ids, wrong=False):
-        use_keys(*ids, wrong=wrong)
+    def worker(*ids, **options):
+        use_keys(*ids, **options)
         with (
             log.open("a") as out,
             subprocess.Popen(command, stdin=subprocess.PIPE, stdout=out, stderr=out) as process,
@@ -119,6 +119,15 @@ def test_a_run_outlasts_workers_with_bad_keys(sdk, server, use_keys, tmp_path):
             assert time.monotonic() < deadline, log.read_text()
             time.sleep(0.05)
 
+    def explained():
+        return "cannot decrypt" in str(server.http("tasks/explain", task_id=id)["remarks"])
+
+    def await_explanation():
+        deadline = time.monotonic() + 30
+        while not explained():
+            assert time.monotonic() < deadline, log.read_text()
+            time.sleep(0.05)
+
     old, new = App(Client()), App(Client())
 
     @old.task
@@ -132,19 +141,23 @@ def test_a_run_outlasts_workers_with_bad_keys(sdk, server, use_keys, tmp_path):
         id = old.remote("everything", attempts=1).submit_sync(MARKER).id
         with worker():
             logged("this client has no keys")
+            await_explanation()
         with worker("1", wrong=True):
             logged("the key '1' is wrong")
         with worker("1"):
             handle = old.remote("everything").handle(id)
             question = handle.question_sync(timeout=90)
             assert question.text == MARKER
+            assert not server.http("tasks/get", task_id=id)["task"].get("undecryptable")
             handle.answer_sync(question, MARKER, note=MARKER)
-            use_keys("2", "1")
-            handle = new.remote("everything").handle(id)
-            handle.signal_sync("go", MARKER)
+            use_keys("2", wrong=True)
+            with Client() as stray:
+                App(stray).remote("everything").handle(id).signal_sync("go", MARKER)
             # First the running handler meets the signal, and then a replay does.
             logged("has no key '2'", 2)
-        with worker("2", "1"):
+            await_explanation()
+        with worker("2", "1", stray=["2"]):
+            handle = new.remote("everything").handle(id)
             assert handle.result_sync(90) == MARKER.upper() + 2 * MARKER
             assert [append.call_sync("a", MARKER) for _ in range(2)] == [MARKER, 2 * MARKER]
         assert "".join(each.text for each in handle.follow_sync()) == 2 * MARKER

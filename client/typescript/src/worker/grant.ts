@@ -42,9 +42,11 @@ export async function release(
   lease: AgentCalls,
   { taskId, fence }: pb.Grant,
   delay = 0,
+  undecryptable?: true,
 ): Promise<void> {
   // The cluster never takes a release with a delay for a suspension.
-  await lease.retry(() => lease.releases.add({ taskId, fence, delayMillis: Math.max(1, delay) }));
+  const delayMillis = Math.max(1, delay);
+  await lease.retry(() => lease.releases.add({ taskId, fence, delayMillis, undecryptable }));
 }
 
 export async function fail(
@@ -54,8 +56,10 @@ export async function fail(
   failuresRead?: ReadonlyMap<string, number>,
 ): Promise<void> {
   if (error instanceof QuotaExceeded) error = error.asRetry();
-  if (error instanceof UnreadablePayload)
+  if (error instanceof UnreadablePayload) {
     warn(`run ${grant.taskId} is left to another worker: ${error.message}`);
+    return release(lease, grant, error.delay, lease.olderCluster ? undefined : true);
+  }
   const retry = error instanceof RetryAfter ? error : undefined;
   if (retry?.charged === false) return release(lease, grant, retry.delay);
   const traceback = (error instanceof OperationFailed && error.traceback) || String(error.stack);

@@ -75,9 +75,10 @@ class HeldGrant:
         result = await self._lease.item("ExtendTasks", "extensions", pb.Extension(**self._held))
         return float(result.lease_millis / 1000)
 
-    async def release(self, delay: float = 0) -> None:
+    async def release(self, delay: float = 0, *, undecryptable: bool = False) -> None:
         # The cluster never takes a release with a delay for a suspension.
         release = pb.Release(**self._held, delay_millis=max(1, millis(delay)))
+        release.undecryptable = undecryptable and not self._lease.older_cluster
         await self._lease.item("ReleaseTasks", "releases", release)
 
     async def complete(
@@ -104,6 +105,7 @@ class HeldGrant:
             error = error.as_retry()
         if isinstance(error, UnreadablePayload):
             log.error("run %s is left to another worker: %s", self._held["task_id"], error)
+            return await self.release(error.delay, undecryptable=True)
         if isinstance(error, RetryAfter) and not error.charged:
             return await self.release(error.delay)
         failure = pb.Failure(

@@ -194,11 +194,17 @@ public final class GrantedTasks {
    * @param delay from zero to 365 days
    */
   public CompletableFuture<TaskState> release(Grant grant, Duration delay) {
+    return release(grant, delay, false);
+  }
+
+  /** Also reports whether this agent cannot decrypt a value, which requires feature level 12. */
+  public CompletableFuture<TaskState> release(Grant grant, Duration delay, boolean undecryptable) {
     return releases.offer(
         Release.newBuilder()
             .setTaskId(grant.getTaskId())
             .setFence(grant.getFence())
             .setDelayMillis(delayMillis(delay))
+            .setUndecryptable(undecryptable)
             .build());
   }
 

@@ -10,9 +10,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -30,13 +32,13 @@ public final class AesGcmCodec implements PayloadCodec {
   private static final int FINGERPRINT_BYTES = 16;
 
   private final SecureRandom random = new SecureRandom();
-  private final Map<String, byte[]> keys = new LinkedHashMap<>();
+  private final Map<String, List<byte[]>> keys = new LinkedHashMap<>();
   private final HashFunction hmac;
   private final String current;
 
   /**
    * Takes the text of a key file: lines of ID=BASE64. One id is "fingerprint", and the first of the
-   * other keys encrypts.
+   * other keys encrypts. Keys that share an id are tried in turn.
    */
   public AesGcmCodec(String keyFileText) {
     int number = 0;
@@ -53,16 +55,15 @@ public final class AesGcmCodec implements PayloadCodec {
                 + " of the keys must be ID=KEY, with an id of 1 to 32 characters of [A-Za-z0-9._-]"
                 + " and a key of 32 bytes in Base64");
       }
-      if (keys.put(key.group(1), Base64.getDecoder().decode(key.group(2))) != null) {
-        throw new IllegalArgumentException("the key id '" + key.group(1) + "' is used twice");
-      }
+      keys.computeIfAbsent(key.group(1), id -> new ArrayList<>())
+          .add(Base64.getDecoder().decode(key.group(2)));
     }
-    byte[] fingerprintKey = keys.remove("fingerprint");
-    if (fingerprintKey == null || keys.isEmpty()) {
+    List<byte[]> fingerprintKeys = keys.remove("fingerprint");
+    if (fingerprintKeys == null || keys.isEmpty()) {
       throw new IllegalArgumentException(
           "the keys need a line fingerprint=KEY and at least one other key");
     }
-    hmac = Hashing.hmacSha256(fingerprintKey);
+    hmac = Hashing.hmacSha256(fingerprintKeys.getFirst());
     current = keys.keySet().iterator().next();
   }
 
@@ -88,7 +89,7 @@ public final class AesGcmCodec implements PayloadCodec {
       return Bytes.concat(
           (current + ":").getBytes(UTF_8),
           nonce,
-          cipher(Cipher.ENCRYPT_MODE, current, nonce).doFinal(data));
+          cipher(Cipher.ENCRYPT_MODE, current, keys.get(current).getFirst(), nonce).doFinal(data));
     } catch (GeneralSecurityException unavailable) {
       throw new IllegalStateException(unavailable);
     }
@@ -105,13 +106,15 @@ public final class AesGcmCodec implements PayloadCodec {
     if (!keys.containsKey(id)) {
       throw new IllegalArgumentException("this client has no key '" + id + "'");
     }
-    try {
-      return cipher(Cipher.DECRYPT_MODE, id, Arrays.copyOfRange(data, colon + 1, start))
-          .doFinal(data, start, data.length - start);
-    } catch (GeneralSecurityException mismatch) {
-      throw new IllegalArgumentException(
-          "the key '" + id + "' is wrong, or the value was altered", mismatch);
+    for (byte[] key : keys.get(id)) {
+      try {
+        return cipher(Cipher.DECRYPT_MODE, id, key, Arrays.copyOfRange(data, colon + 1, start))
+            .doFinal(data, start, data.length - start);
+      } catch (GeneralSecurityException mismatch) {
+        // Another key with this id may match.
+      }
     }
+    throw new IllegalArgumentException("the key '" + id + "' is wrong, or the value was altered");
   }
 
   @Override
@@ -129,10 +132,10 @@ public final class AesGcmCodec implements PayloadCodec {
         .asBytes();
   }
 
-  private Cipher cipher(int mode, String id, byte[] nonce) throws GeneralSecurityException {
+  private static Cipher cipher(int mode, String id, byte[] key, byte[] nonce)
+      throws GeneralSecurityException {
     Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
-    cipher.init(
-        mode, new SecretKeySpec(keys.get(id), "AES"), new GCMParameterSpec(8 * TAG_BYTES, nonce));
+    cipher.init(mode, new SecretKeySpec(key, "AES"), new GCMParameterSpec(8 * TAG_BYTES, nonce));
     cipher.updateAAD(id.getBytes(UTF_8));
     return cipher;
   }

@@ -183,6 +183,7 @@ final class ClaimTasks {
                     : TaskState.TASK_STATE_RUNNING)
             .setAttempt(attempt)
             .clearSpent()
+            .clearUndecryptable()
             .setFence(now.position())
             .setAgentId(agent.getId())
             .setAgentEpoch(agent.getEpoch())

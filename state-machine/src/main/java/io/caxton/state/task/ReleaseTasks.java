@@ -66,6 +66,9 @@ final class ReleaseTasks {
           returns.charge(queue, task, cause, "", cause == FailureCause.TOTAL_TIMEOUT));
     }
     Task released = item.getDelayMillis() == 0 ? task : returns.interrupt(fleet, task);
+    if (item.getUndecryptable()) {
+      released = returns.markUndecryptable(queue, released);
+    }
     return ItemResults.of(returns.release(queue, released, item.getDelayMillis()));
   }
 

@@ -147,6 +147,13 @@ public final class TaskReturns {
     return awake;
   }
 
+  /** Notes why a grant is about to be released. Returns the new row. */
+  Task markUndecryptable(QueueState queue, Task granted) {
+    Task marked = granted.toBuilder().setUndecryptable(true).build();
+    tasks.amend(queue, granted, marked);
+    return marked;
+  }
+
   /** Takes back the charge of an attempt that did not fail by itself, unless the task has ended. */
   public void refund(Fleet fleet, HeldGrant grant, String agentId, FailureCause cause) {
     Task task = fleet.tasks().get(grant.getTaskId());

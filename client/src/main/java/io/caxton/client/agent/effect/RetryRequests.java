@@ -29,7 +29,7 @@ public final class RetryRequests {
     return thrown instanceof FinalFailure
         ? Optional.empty()
         : RetryAfter.in(thrown)
-            .or(() -> unreadable(thrown).map(problem -> RetryAfter.release(KEY_DELAY, problem)))
+            .or(() -> unreadable(thrown).map(problem -> releaseUnreadable(problem, thrown)))
             .map(RuntimeException.class::cast)
             .or(
                 () ->
@@ -46,6 +46,13 @@ public final class RetryRequests {
 
   static RetryAfter release(QuotaExceeded full) {
     return RetryAfter.release(full.retryDelay().orElse(QUOTA_DELAY), full.getMessage());
+  }
+
+  /** Keeps the cause, so that the release can report it. */
+  private static RetryAfter releaseUnreadable(String problem, Throwable cause) {
+    RetryAfter retry = RetryAfter.release(KEY_DELAY, problem);
+    retry.initCause(cause);
+    return retry;
   }
 
   /** The message of an {@link UnreadablePayload} among the causes. */

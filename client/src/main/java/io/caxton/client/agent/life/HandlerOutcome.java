@@ -27,9 +27,9 @@ public sealed interface HandlerOutcome {
   }
 
   /** The task goes back without a charge. */
-  record GivenBack(String reason, Duration delay) implements Told {
+  record GivenBack(String reason, Duration delay, boolean undecryptable) implements Told {
     public GivenBack(String reason) {
-      this(reason, Duration.ZERO);
+      this(reason, Duration.ZERO, false);
     }
   }
 

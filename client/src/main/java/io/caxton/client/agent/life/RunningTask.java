@@ -186,7 +186,7 @@ public final class RunningTask implements TaskContext {
       return outcome instanceof HandlerOutcome.GivenBack back
               && back.delay().isZero()
               && live().filter(LiveRun::wasBlocked).isPresent()
-          ? new HandlerOutcome.GivenBack(back.reason(), Duration.ofMillis(1))
+          ? new HandlerOutcome.GivenBack(back.reason(), Duration.ofMillis(1), back.undecryptable())
           : outcome;
     }
   }

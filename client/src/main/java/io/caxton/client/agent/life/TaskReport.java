@@ -56,7 +56,10 @@ public final class TaskReport {
           on(granted.fail(failure(f)), state -> AttemptEnds.failed(agent, run, f.message(), state));
       case HandlerOutcome.GivenBack g ->
           on(
-              g.delay().isZero() ? granted.release(grant) : granted.release(grant, g.delay()),
+              g.delay().isZero()
+                  ? granted.release(grant)
+                  : granted.release(
+                      grant, g.delay(), g.undecryptable() && agent.intake().reportsChanges()),
               state -> AttemptEnds.released(agent, run, g.reason(), state));
       case HandlerOutcome.Expired e -> on(granted.extend(grant, PROBE), this::probed);
     }
@@ -249,7 +252,8 @@ public final class TaskReport {
     String message = message(thrown);
     Optional<RetryAfter> retry = RetryRequests.in(thrown);
     return retry.isPresent() && !retry.get().charged()
-        ? new HandlerOutcome.GivenBack(message, retry.get().delay())
+        ? new HandlerOutcome.GivenBack(
+            message, retry.get().delay(), RetryRequests.unreadable(thrown).isPresent())
         : new HandlerOutcome.Failed(
             message,
             thrown instanceof FinalFailure,

@@ -141,6 +141,14 @@ final class TaskRemarks {
   }
 
   private void pending() {
+    if (task.getUndecryptable()) {
+      say(
+          Kind.KIND_DELAYED,
+          "Agent \"%s\" released the task without using an attempt, because it cannot decrypt a"
+              + " value. Its log has the details. Check the workers' CAXTON_ENCRYPTION_KEY_FILE or"
+              + " payload codec.",
+          task.getAgentId());
+    }
     long until = task.getNotBeforeTick();
     boolean unfit = unfitCharge();
     if (until == 0 && (gate() || unfit)) {
