@@ -29,6 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Searches the files of real nodes for deleted data. */
 @Tag("slow")
 @Tag("long")
+@Tag("storage")
 class ClusterScrubTest {
   private static final String MARKER = "marker-7f3a";
   private static final String KEPT = "kept-91c2";
