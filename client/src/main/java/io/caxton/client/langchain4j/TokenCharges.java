@@ -45,7 +45,7 @@ final class TokenCharges {
     for (Charge charge : policy.charges()) {
       String unit = charge.getUnit();
       boolean capped = run instanceof LiveRun live && live.cappedUnits().contains(unit);
-      if (capped || charge.getCapsOnly() ? COUNTS.containsKey(unit) : unit.equals("tokens")) {
+      if ((capped || charge.getCapsOnly()) ? COUNTS.containsKey(unit) : unit.equals("tokens")) {
         Optional.ofNullable(response.tokenUsage())
             .filter(usage -> !capped || !Objects.equals(usage.totalTokenCount(), 0))
             .map(COUNTS.get(unit))
