@@ -60,7 +60,7 @@ export async function identify(
   const scope = live.scope();
   const starts = startsOf(scope, name);
   // A limiter starts its next job after an outcome, but I/O may have ordered its queue.
-  if (branch.path === undefined && starts.callers.some(isUntraced))
+  if (branch.path === undefined && starts.callers.some((each) => each.unordered))
     branch = { ...branch, unordered: true };
   const unclear = () =>
     live.fail(

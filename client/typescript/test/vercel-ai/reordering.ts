@@ -61,7 +61,19 @@ cases(0, {
     const seed = Number(process.env.CAXTON_SEED ?? Date.now() % 2 ** 31);
     console.log(`CAXTON_SEED=${seed}`);
     const faults: string[] = [];
-    const checks = fc.sample(observable, { seed, numRuns: 40 }).map(async (program) => {
+    const sample = fc.sample(observable, { seed, numRuns: 150 });
+    // The limiter's first job is the same in both passes.
+    sample.push({
+      shape: "limited",
+      prompts: "changed",
+      passes: [
+        [8, 4, 1],
+        [4, 8, 1],
+      ],
+      afterStep: true,
+      withTool: false,
+    });
+    const checks = sample.map(async (program) => {
       const { shape, prompts, passes, afterStep, withTool } = program;
       const fault = (what: string) => faults.push(`${what}: ${JSON.stringify(program)}`);
       const paid = new Set<string>();
