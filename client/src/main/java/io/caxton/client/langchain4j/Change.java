@@ -28,8 +28,8 @@ record Change(
     boolean raced,
     List<String> rivals,
     int moves) {
-  static Change of(Object parameter, int version, String slots, Kind loss) {
-    return new Change((String) parameter, "", version, 0, slots, "", loss, false, List.of(), 0);
+  static Change of(Object parameter, int version, String slots, Kind loss, List<String> rivals) {
+    return new Change((String) parameter, "", version, 0, slots, "", loss, false, rivals, 0);
   }
 
   Change withMoves(int checksum) {

@@ -71,21 +71,22 @@ final class ChangeFinder {
       }
     }
     Map<Object, Object> now = new TreeMap<>(parameters.asMap());
-    differing(call.before, now)
-        .forEach(
-            (name, value) -> {
-              String slots = codec.encode(Map.of(name, value)).orElse("");
-              changes.add(
-                  Change.of(
-                      name,
-                      versions.merge(name, 1, Integer::sum),
-                      slots,
-                      slots.isEmpty() ? loss(value) : null));
-            });
-    absent(call.before, now)
-        .keySet()
-        .forEach(
-            name -> changes.add(Change.of(name, versions.merge(name, 1, Integer::sum), "", null)));
+    Map<Object, Object> set = differing(call.before, now);
+    set.putAll(absent(call.before, now));
+    set.forEach(
+        (name, value) -> {
+          // This call may have changed an object that another one put there.
+          if (PlainValues.isSingle(value) && call.leavesToOthers(name)) {
+            return;
+          }
+          String slots = value == null ? "" : codec.encode(Map.of(name, value)).orElse("");
+          Kind loss = value != null && slots.isEmpty() ? loss(value) : null;
+          List<String> rivals =
+              loss != null
+                  ? List.of()
+                  : call.otherWriters(name).stream().map(other -> other.callKey).toList();
+          changes.add(Change.of(name, versions.merge(name, 1, Integer::sum), slots, loss, rivals));
+        });
     graph.naming(codec, TOOLS);
     int room = FIELD_CHARACTERS_MAX;
     Set<String> lostSites = new HashSet<>();

@@ -8,6 +8,7 @@ import static io.caxton.client.langchain4j.Slots.checksum;
 import dev.langchain4j.invocation.InvocationParameters;
 import io.caxton.client.langchain4j.LostParameters.Kind;
 import io.caxton.client.langchain4j.ObjectGraph.Seen;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -23,6 +24,7 @@ final class ChangeRestorer {
   private final ObjectGraph graph;
   private final InvocationParameters parameters;
   private final Map<Object, Integer> versions;
+  private final List<Change> contested = new ArrayList<>();
 
   ChangeRestorer(ParameterChanges call) {
     this.call = call;
@@ -50,6 +52,7 @@ final class ChangeRestorer {
               && own.map(
                       part ->
                           graph.isShared(part)
+                              || isNowTransient(part, change.path())
                               || pass.made()
                                   .getOrDefault(part.object(), Set.of())
                                   .contains(change.version()))
@@ -77,6 +80,7 @@ final class ChangeRestorer {
                   codec.preferOriginal(path);
                 });
       }
+      boolean restored = false;
       String remedy = change.slots().isEmpty() ? USE_DATA : USE_TURNS;
       try {
         synchronized (pass) {
@@ -85,20 +89,38 @@ final class ChangeRestorer {
             codec.decode(change.slots());
           } else if (change.path().isEmpty()) {
             set(codec, change);
-            continue;
-          } else if (!change.slots().isEmpty() && apply(codec, change, own.orElseThrow())) {
-            continue;
+            restored = true;
+          } else {
+            restored = !change.slots().isEmpty() && apply(codec, change, own.orElseThrow());
           }
         }
       } catch (ReflectiveOperationException | RuntimeException changed) {
         remedy = "Keep its classes and structure as they were when the tool ran (" + changed + ")";
       }
-      if (!skipped) {
+      if (!skipped && !restored) {
         call.cannotRestore(change, remedy);
       }
     }
     synchronized (pass) {
       codec.rehash();
+    }
+    contested.forEach(call::cannotRepeat);
+  }
+
+  /**
+   * Whether the path leads through a field that was declared transient after the change was stored.
+   */
+  private static boolean isNowTransient(Seen holder, String path) {
+    return path.startsWith(holder.path() + '/')
+        && Slots.isTransient(
+            holder.object(), path.substring(holder.path().length() + 1).split("/", -1)[0]);
+  }
+
+  /** A rival that runs again would make its part twice, and one that runs now may lose it. */
+  private void noteRivals(Change change, boolean oneIsRunning) {
+    change.rivals().forEach(key -> pass.included().putIfAbsent(key, change));
+    if (oneIsRunning) {
+      contested.add(change);
     }
   }
 
@@ -114,11 +136,19 @@ final class ChangeRestorer {
                         repeat(
                             List.of(
                                 Change.of(
-                                    name, versions.getOrDefault(name, 0), "", Kind.RESOURCE)))));
+                                    name,
+                                    versions.getOrDefault(name, 0),
+                                    "",
+                                    Kind.RESOURCE,
+                                    List.of())))));
   }
 
   private void set(DataCodec codec, Change change) throws ReflectiveOperationException {
     String name = change.parameter();
+    noteRivals(
+        change,
+        pass.running().stream()
+            .anyMatch(other -> other.callKey != null && change.rivals().contains(other.callKey)));
     if (versions.merge(name, change.version(), Math::max) > change.version()) {
       return;
     }
@@ -144,8 +174,11 @@ final class ChangeRestorer {
     Map<Object, Object> now = codec.slots(target).orElseThrow();
     boolean whole = target instanceof Collection;
     int latest = pass.version(target);
+    boolean fewerFields = slots.keySet().removeIf(field -> Slots.isTransient(target, field));
+    boolean isObsolete = !whole && slots.isEmpty() && removed.isEmpty();
     // A field such as the time of the last call starts with another value in every pass.
     if (!change.raced()
+        && !fewerFields
         && change.version() == latest + 1
         && (whole || !change.parameter().equals(TOOLS))
         && checksum(now, (whole ? now : slots).keySet()) != change.check()) {
@@ -170,10 +203,13 @@ final class ChangeRestorer {
     if (change.loss() != null) {
       pass.unopened().add(call.tools);
     }
-    // A rival that runs again would make its part twice, and one that runs now may have lost it.
-    change.rivals().forEach(key -> pass.included().putIfAbsent(key, change));
-    return (!pass.made().containsKey(target)
-            || Collections.disjoint(pass.started(), change.rivals()))
-        && (!change.raced() || call.rivals(old).stream().allMatch(other -> other.callKey == null));
+    if (isObsolete) {
+      return true;
+    }
+    noteRivals(
+        change,
+        change.raced() && call.rivals(old).stream().anyMatch(other -> other.callKey != null));
+    return !pass.made().containsKey(target)
+        || Collections.disjoint(pass.started(), change.rivals());
   }
 }

@@ -32,6 +32,20 @@ final class LostChanges {
     }
   }
 
+  /** Returns if the operator has confirmed that this run's unfinished tools had changed nothing. */
+  static void reportRepeat(Run run, String problem) {
+    String id = run instanceof LiveRun live ? live.runId() : "";
+    if (!ENVIRONMENT.repeatsThreads(id)) {
+      report(
+          run,
+          problem
+              + ". If the unfinished tool had not changed it, start the same code with"
+              + " CAXTON_REPEAT_THREADS="
+              + id
+              + " and resume the run");
+    }
+  }
+
   static RuntimeException reject(Run run, String problem) {
     return RecordedCall.reject(
         run,

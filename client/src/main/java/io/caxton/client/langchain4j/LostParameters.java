@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  * Replaces the map of an invocation's parameters once a replay has had to leave one out. It fails
  * the run if code looks for that parameter and does not rebuild it.
  */
-final class LostParameters extends ConcurrentHashMap<String, Object> {
+final class LostParameters extends WatchedParameters {
   private static final long serialVersionUID = 1;
 
   /** The lost parameters that this thread's tool has looked for. */
@@ -37,21 +37,18 @@ final class LostParameters extends ConcurrentHashMap<String, Object> {
   private final transient Map<Object, Loss> losses = new ConcurrentHashMap<>();
 
   private LostParameters(Map<String, Object> values) {
-    values.forEach(super::put);
+    super(values);
   }
 
-  static void add(Run run, InvocationParameters parameters, String name, Kind kind, String problem)
-      throws ReflectiveOperationException {
+  static void add(
+      Run run, InvocationParameters parameters, String name, Kind kind, String problem) {
     if (LostChanges.allowed()) {
       // The handler's own value stays, such as a client that the tool has replaced.
       LostChanges.report(run, problem);
       return;
     }
     if (!(parameters.asMap() instanceof LostParameters)) {
-      // The handler holds the same object, and LangChain4j has no hook for reads.
-      var field = InvocationParameters.class.getDeclaredField("map");
-      field.setAccessible(true);
-      field.set(parameters, new LostParameters(parameters.asMap()));
+      new LostParameters(parameters.asMap()).install(parameters);
     }
     System.getLogger(RecordedTools.class.getName()).log(System.Logger.Level.WARNING, problem);
     parameters.asMap().remove(name);

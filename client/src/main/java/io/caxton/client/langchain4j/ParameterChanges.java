@@ -5,6 +5,7 @@ import static io.caxton.client.langchain4j.ObjectGraph.TOOLS;
 import com.google.common.base.Throwables;
 import dev.langchain4j.invocation.InvocationParameters;
 import io.caxton.client.agent.Run;
+import io.caxton.client.agent.effect.LiveRun;
 import io.caxton.client.langchain4j.ObjectGraph.Seen;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Follows one tool call's use of its invocation parameters and tools object, and reports losses.
@@ -24,13 +26,16 @@ final class ParameterChanges {
           + " asMap().computeIfAbsent. Keep objects with equal contents in a list instead of a hash"
           + " set";
   static final String USE_TURNS =
-      "A concurrent tool may have been interrupted. For new runs, run the tools that change it one"
+      "For new runs, run the tools that change it one"
           + " at a time and start it with the same contents in every attempt, or let each tool put"
           + " its own parameter";
 
   private static final String USE_FIELD_DATA =
       "Keep only data in them, change at most 256 KiB in a call, and keep objects with equal"
           + " contents in a list instead of a hash set";
+
+  /** The call whose tool this thread runs. */
+  private static final ThreadLocal<ParameterChanges> CURRENT = new ThreadLocal<>();
 
   final Run run;
   final InvocationParameters parameters;
@@ -41,8 +46,15 @@ final class ParameterChanges {
   final boolean receives;
   volatile String callKey;
 
+  /** The scope in which the call was made, and that of its running tool. */
+  private volatile Object scope;
+
+  private volatile Object body;
+
   private final String tool;
   private final String toolClass;
+  private final ParameterChanges enclosing = CURRENT.get();
+  private final Set<Object> written = ConcurrentHashMap.newKeySet();
   private final Thread caller = Thread.currentThread();
   private final Set<ParameterChanges> overlapping = ConcurrentHashMap.newKeySet();
 
@@ -65,6 +77,8 @@ final class ParameterChanges {
 
   /** Must be followed by {@link #release}, even if it throws. */
   void begin() {
+    WatchedParameters.watch(parameters);
+    scope = currentScope();
     pass.running().add(this);
     for (ParameterChanges other : pass.running()) {
       if (!other.caller.equals(caller)) {
@@ -77,10 +91,12 @@ final class ParameterChanges {
   }
 
   <T> T watching(Supplier<T> work) {
+    body = currentScope();
     callKey = RecordedTools.idempotencyKey();
     pass.started().add(callKey);
-    Optional.ofNullable(pass.included().get(callKey))
-        .ifPresent(change -> cannotRestore(change, USE_TURNS));
+    Optional.ofNullable(pass.included().get(callKey)).ifPresent(this::cannotRepeat);
+    ParameterChanges outer = CURRENT.get();
+    CURRENT.set(this);
     try {
       return LostParameters.checking(parameters, work);
     } catch (RuntimeException thrown) {
@@ -92,7 +108,56 @@ final class ParameterChanges {
                 .formatted(tool, Throwables.getRootCause(thrown), toolClass));
       }
       throw thrown;
+    } finally {
+      CURRENT.set(outer);
     }
+  }
+
+  /**
+   * A write on a thread that runs no tool, such as one that a tool started, may belong to any call.
+   */
+  static void noteWrite(WatchedParameters map, Object name) {
+    if (CURRENT.get() == null) {
+      map.writtenElsewhere.add(name);
+    }
+    for (ParameterChanges call = CURRENT.get(); call != null; call = call.enclosing) {
+      call.written.add(name);
+    }
+  }
+
+  /** The concurrent calls that may have written this parameter. */
+  List<ParameterChanges> otherWriters(Object name) {
+    boolean known = hasKnownWriters(name);
+    return others()
+        .filter(other -> other.callKey != null && Slots.same(other.parameters, parameters))
+        .filter(other -> other.written.contains(name) || (!known && other.receives))
+        .toList();
+  }
+
+  /** Whether only other calls wrote this parameter. They record it, or write it again. */
+  boolean leavesToOthers(Object name) {
+    return !written.contains(name)
+        && hasKnownWriters(name)
+        && otherWriters(name).stream().noneMatch(this::encloses);
+  }
+
+  private boolean hasKnownWriters(Object name) {
+    return parameters.asMap() instanceof WatchedParameters map
+        && !map.writtenElsewhere.contains(name)
+        && (written.contains(name) || others().anyMatch(other -> other.written.contains(name)));
+  }
+
+  /** A tool waits for the tools of its sub-agent, even if those have their own threads. */
+  private Stream<ParameterChanges> others() {
+    return overlapping.stream().filter(other -> !other.encloses(this));
+  }
+
+  private boolean encloses(ParameterChanges other) {
+    return run instanceof LiveRun live && live.encloses(body, other.scope);
+  }
+
+  private Object currentScope() {
+    return run instanceof LiveRun live ? live.scopeIdentity() : run;
   }
 
   /** The run keeps this object until the handler ends. */
@@ -102,7 +167,7 @@ final class ParameterChanges {
   }
 
   List<ParameterChanges> rivals(Seen old) {
-    return overlapping.stream()
+    return others()
         .filter(other -> other.receives || !receives || old.parameter().equals(TOOLS))
         .filter(other -> other.graph.contains(old.object()))
         .toList();
@@ -110,6 +175,17 @@ final class ParameterChanges {
 
   void cannotRestore(Change change, String remedy) {
     LostChanges.report(run, problem(change, remedy));
+  }
+
+  /** For a recorded change in which an unfinished call may have had a part. */
+  void cannotRepeat(Change change) {
+    LostChanges.reportRepeat(
+        run,
+        "an unfinished tool must run again, but it ran together with one that recorded a change to %s, so that change may be made twice. For new runs, run the tools that use it one at a time, or let each put its own parameter"
+            .formatted(
+                change.parameter().equals(TOOLS)
+                    ? "the fields of " + toolClass + " (" + change.path() + ")"
+                    : "the invocation parameter '" + change.parameter() + "'"));
   }
 
   void warn(Change change, String remedy) {

@@ -83,11 +83,13 @@ record RecordedToolExecutor(
     RecordedToolCall call = new RecordedToolCall(tool, changes, work);
     String prefix = key + '/' + name + '/';
     try {
-      changes.begin();
       return numbers.inScopeOf(
           request,
           byAiService,
-          () -> call.perform(run, prefix + numbers.next(prefix, request, byAiService), policy));
+          () -> {
+            changes.begin();
+            return call.perform(run, prefix + numbers.next(prefix, request, byAiService), policy);
+          });
     } catch (EffectFailed failed) {
       throw RecordedCall.original(failed);
     } finally {

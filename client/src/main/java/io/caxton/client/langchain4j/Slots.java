@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 
 /** Reads and writes what an object holds directly, by key, index or field name. */
 final class Slots {
@@ -87,6 +88,16 @@ final class Slots {
         }
       }
     }
+  }
+
+  static boolean isTransient(Object holder, Object name) {
+    return !(holder instanceof Map)
+        && name instanceof String
+        && Stream.<Class<?>>iterate(holder.getClass(), Objects::nonNull, Class::getSuperclass)
+            .flatMap(type -> Stream.of(type.getDeclaredFields()))
+            .filter(field -> field.getName().equals(name))
+            .limit(1)
+            .anyMatch(field -> Modifier.isTransient(field.getModifiers()));
   }
 
   /** Ignores the order, which a set need not keep between processes. */

@@ -77,6 +77,11 @@ public final class ClientEnvironment {
     return read("CAXTON_ENCRYPTION_KEY_FILE", file -> AesGcmCodec.fromFile(Path.of(file)));
   }
 
+  public boolean repeatsThreads(String runId) {
+    return read("CAXTON_REPEAT_THREADS", ids -> List.of(ids.split(",")).contains(runId))
+        .orElse(false);
+  }
+
   public boolean allowsLostChanges() {
     return read(
             "CAXTON_LOST_CHANGES",

@@ -197,6 +197,14 @@ public final class LiveRun implements Run {
     return live.keySpace();
   }
 
+  /** Whether the first scope is a step or effect, and the second is the same or nested in it. */
+  public boolean encloses(Object outer, Object inner) {
+    return outer instanceof Scope call
+        && !call.isRoot()
+        && inner instanceof Scope scope
+        && scope.prefix.startsWith(call.prefix);
+  }
+
   /** The trace that a child of the calling code belongs to. */
   public TraceParent trace() {
     return live.scope().trace();

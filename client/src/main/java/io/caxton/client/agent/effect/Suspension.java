@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /** Decides on what terms an idle run is suspended, and suspends one whose handler is not cached. */
@@ -20,6 +21,7 @@ final class Suspension {
   private static final long CENTURY_MILLIS = 100 * 365 * 86_400_000L;
   private static final long UNSEEN_THREADS_MILLIS = 600_000;
 
+  private static final AtomicBoolean WARNED_OF_POOL = new AtomicBoolean();
   private static final int REASON_CHARACTERS_MAX = 240;
 
   // How long a handler that cannot be cached keeps its grant for a thread, a lock and a timer.
@@ -94,6 +96,15 @@ final class Suspension {
       live.scheduler.wakeIn(LOCK_MILLIS);
       return Optional.empty();
     } else if (pin != Pin.NOTHING) {
+      if (holdsPoolThread(root) && !WARNED_OF_POOL.getAndSet(true)) {
+        Invocation.LOG.log(
+            System.Logger.Level.WARNING,
+            "run "
+                + live.history.runId
+                + " waits inside a step or tool, and keeps its platform thread so that this code"
+                + " does not run twice. Such runs can use up a pool of fixed size; use"
+                + " Executors.newVirtualThreadPerTaskExecutor() instead");
+      }
       terms.setCached(true).setProvisionalMillis(CENTURY_MILLIS).setExclusive(pin == Pin.CALL);
     } else {
       terms.setCached(cacheSize.getAsInt() > 0);
@@ -109,6 +120,12 @@ final class Suspension {
                 Ascii.truncate(
                     each.reason().replaceAll("\\P{ASCII}", "?"), REASON_CHARACTERS_MAX, "")));
     return Optional.of(terms.setWakeMillis(wake == Threads.FOREVER ? 0 : wake).build());
+  }
+
+  private static boolean holdsPoolThread(Scope scope) {
+    return scope.waiters.stream().anyMatch(each -> each.pooled)
+        || scope.running.stream()
+            .anyMatch(each -> each.inner != null && holdsPoolThread(each.inner));
   }
 
   private boolean isHeldUp() {
