@@ -16,6 +16,8 @@ import java.util.List;
  * @param raced whether a concurrent tool may have made the change
  * @param rivals the idempotency keys of those concurrent calls that had started
  * @param moves a checksum of where the objects that it names by path were first seen
+ * @param base for a change in place, the version of the parameter that still holds the object
+ * @param isNew whether the parameter's object was put there during this call or a concurrent one
  */
 record Change(
     String parameter,
@@ -27,13 +29,23 @@ record Change(
     Kind loss,
     boolean raced,
     List<String> rivals,
-    int moves) {
-  static Change of(Object parameter, int version, String slots, Kind loss, List<String> rivals) {
-    return new Change((String) parameter, "", version, 0, slots, "", loss, false, rivals, 0);
+    int moves,
+    int base,
+    boolean isNew) {
+  static Change of(
+      Object parameter,
+      int version,
+      String slots,
+      Kind loss,
+      List<String> rivals,
+      boolean isObject) {
+    return new Change(
+        (String) parameter, "", version, 0, slots, "", loss, false, rivals, 0, 0, isObject);
   }
 
   Change withMoves(int checksum) {
     return new Change(
-        parameter, path, version, check, slots, removed, loss, raced, rivals, checksum);
+        parameter, path, version, check, slots, removed, loss, raced, rivals, checksum, base,
+        isNew);
   }
 }

@@ -76,7 +76,7 @@ final class ChangeFinder {
     set.forEach(
         (name, value) -> {
           // This call may have changed an object that another one put there.
-          if (PlainValues.isSingle(value) && call.leavesToOthers(name)) {
+          if ((PlainValues.isSingle(value) || !call.receives) && call.leavesToOthers(name)) {
             return;
           }
           String slots = value == null ? "" : codec.encode(Map.of(name, value)).orElse("");
@@ -84,8 +84,18 @@ final class ChangeFinder {
           List<String> rivals =
               loss != null
                   ? List.of()
-                  : call.otherWriters(name).stream().map(other -> other.callKey).toList();
-          changes.add(Change.of(name, versions.merge(name, 1, Integer::sum), slots, loss, rivals));
+                  : call.otherWriters(name).stream()
+                      .filter(other -> !call.encloses(other))
+                      .map(other -> other.callKey)
+                      .toList();
+          changes.add(
+              Change.of(
+                  name,
+                  versions.merge(name, 1, Integer::sum),
+                  slots,
+                  loss,
+                  rivals,
+                  !PlainValues.isSingle(value)));
         });
     graph.naming(codec, TOOLS);
     int room = FIELD_CHARACTERS_MAX;
@@ -111,7 +121,19 @@ final class ChangeFinder {
           .filter(digest -> !digest.equals(old.slots()))
           .map(
               digest ->
-                  new Change(old.parameter(), old.path(), 0, 0, "", "", null, false, List.of(), 0));
+                  new Change(
+                      old.parameter(),
+                      old.path(),
+                      0,
+                      0,
+                      "",
+                      "",
+                      null,
+                      false,
+                      List.of(),
+                      0,
+                      0,
+                      false));
     }
     Map<Object, Object> now = readable.orElse(old.slots());
     Map<Object, Object> slots = differing(old.slots(), now);
@@ -169,6 +191,14 @@ final class ChangeFinder {
     }
     String values = codec.encode(whole ? now : slots, room, kept).orElse("");
     String keys = codec.encode(removed, room - values.length(), Set.of()).orElse("");
+    boolean isHeld =
+        !field && same(call.before.get(old.parameter()), parameters.asMap().get(old.parameter()));
+    boolean isNew =
+        isHeld
+            && rivals.stream()
+                .anyMatch(
+                    other ->
+                        !same(other.before.get(old.parameter()), call.before.get(old.parameter())));
     boolean stored = !keys.isEmpty() && !graph.isAmbiguous(old.object());
     return Optional.of(
         new Change(
@@ -181,7 +211,9 @@ final class ChangeFinder {
             field && opened && slots.containsValue(true) ? Kind.RESOURCE : null,
             overtaken || !rivals.isEmpty(),
             rivals.stream().map(other -> other.callKey).filter(Objects::nonNull).toList(),
-            0));
+            0,
+            isHeld ? versions.getOrDefault(old.parameter(), 0) : 0,
+            isNew));
   }
 
   private Kind loss(Object value) {

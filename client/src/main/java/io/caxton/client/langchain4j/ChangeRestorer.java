@@ -14,11 +14,15 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 
 /** Repeats the stored changes of a tool call in a replay, or fails the run. */
 final class ChangeRestorer {
+  private static final int BASE_WAIT_MILLIS = 5_000;
+
   private final ParameterChanges call;
   private final PassChanges pass;
   private final ObjectGraph graph;
@@ -38,6 +42,9 @@ final class ChangeRestorer {
     if (changes.isEmpty()) {
       return;
     }
+    changes.stream()
+        .filter(change -> !change.path().isEmpty() && (change.isNew() || change.base() != 0))
+        .forEach(this::findBase);
     if (changes.stream().anyMatch(change -> !change.path().isEmpty())) {
       graph.read(call.before, call.tools, true);
     }
@@ -89,7 +96,9 @@ final class ChangeRestorer {
             codec.decode(change.slots());
           } else if (change.path().isEmpty()) {
             set(codec, change);
-            restored = true;
+            restored =
+                call.restarted(change).stream()
+                    .noneMatch(other -> other.written.contains(change.parameter()));
           } else {
             restored = !change.slots().isEmpty() && apply(codec, change, own.orElseThrow());
           }
@@ -118,9 +127,45 @@ final class ChangeRestorer {
 
   /** A rival that runs again would make its part twice, and one that runs now may lose it. */
   private void noteRivals(Change change, boolean oneIsRunning) {
-    change.rivals().forEach(key -> pass.included().putIfAbsent(key, change));
+    change
+        .rivals()
+        .forEach(
+            key ->
+                pass.included().merge(key, change, (first, next) -> next.isNew() ? next : first));
     if (oneIsRunning) {
       contested.add(change);
+    }
+  }
+
+  /**
+   * The call that put the parameter there has recorded it before this change, or records it later
+   * with this change.
+   */
+  private void findBase(Change change) {
+    String name = change.parameter();
+    // The threads of concurrent calls can overtake each other after their outcomes.
+    for (int i = 0; i < BASE_WAIT_MILLIS && setVersion(name) < change.base(); i++) {
+      LockSupport.parkNanos(1_000_000);
+    }
+    synchronized (pass) {
+      int version = setVersion(name);
+      if (version == change.base() && version > 0) {
+        call.before.compute(name, (same, atStart) -> parameters.asMap().get(name));
+      } else if (change.isNew()) {
+        call.before.remove(name);
+        noteRivals(change, !call.restarted(change).isEmpty());
+      }
+    }
+    if (change.isNew()
+        ? setVersion(name) < change.base()
+        : setVersion(name) == 0 && !call.before.containsKey(name)) {
+      call.cannotRestore(change, USE_TURNS);
+    }
+  }
+
+  private int setVersion(String name) {
+    synchronized (pass) {
+      return versions.getOrDefault(name, 0);
     }
   }
 
@@ -140,15 +185,13 @@ final class ChangeRestorer {
                                     versions.getOrDefault(name, 0),
                                     "",
                                     Kind.RESOURCE,
-                                    List.of())))));
+                                    List.of(),
+                                    false)))));
   }
 
   private void set(DataCodec codec, Change change) throws ReflectiveOperationException {
     String name = change.parameter();
-    noteRivals(
-        change,
-        pass.running().stream()
-            .anyMatch(other -> other.callKey != null && change.rivals().contains(other.callKey)));
+    noteRivals(change, !call.restarted(change).isEmpty());
     if (versions.merge(name, change.version(), Math::max) > change.version()) {
       return;
     }
@@ -174,6 +217,12 @@ final class ChangeRestorer {
     Map<Object, Object> now = codec.slots(target).orElseThrow();
     boolean whole = target instanceof Collection;
     int latest = pass.version(target);
+    List<ParameterChanges> active =
+        call.rivals(old).stream().filter(other -> change.raced() && other.callKey != null).toList();
+    int contents = Slots.hash(now);
+    boolean overwrites =
+        !Objects.equals(pass.versions(target).get(PassChanges.Whole.RESTORED), contents)
+            && active.stream().anyMatch(other -> other.graph.foundOtherThan(target, contents));
     boolean fewerFields = slots.keySet().removeIf(field -> Slots.isTransient(target, field));
     boolean isObsolete = !whole && slots.isEmpty() && removed.isEmpty();
     // A field such as the time of the last call starts with another value in every pass.
@@ -206,10 +255,11 @@ final class ChangeRestorer {
     if (isObsolete) {
       return true;
     }
-    noteRivals(
-        change,
-        change.raced() && call.rivals(old).stream().anyMatch(other -> other.callKey != null));
-    return !pass.made().containsKey(target)
-        || Collections.disjoint(pass.started(), change.rivals());
+    noteRivals(change, !active.isEmpty());
+    pass.versions(target)
+        .put(PassChanges.Whole.RESTORED, Slots.hash(codec.slots(target).orElse(now)));
+    return !overwrites
+        && (!pass.made().containsKey(target)
+            || Collections.disjoint(pass.started(), change.rivals()));
   }
 }

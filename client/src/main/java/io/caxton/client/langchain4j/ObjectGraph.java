@@ -283,6 +283,11 @@ final class ObjectGraph {
     return ambiguous.contains(value);
   }
 
+  synchronized boolean foundOtherThan(Object value, int hash) {
+    return seen.stream()
+        .anyMatch(part -> same(part.object(), value) && Slots.hash(part.slots()) != hash);
+  }
+
   synchronized boolean contains(Object value) {
     return paths.containsKey(value);
   }

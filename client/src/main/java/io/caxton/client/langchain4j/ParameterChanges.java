@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -39,7 +39,7 @@ final class ParameterChanges {
 
   final Run run;
   final InvocationParameters parameters;
-  final Map<Object, Object> before = new TreeMap<>();
+  final Map<Object, Object> before = new ConcurrentSkipListMap<>();
   final Object tools;
   final PassChanges pass;
   final ObjectGraph graph;
@@ -54,7 +54,8 @@ final class ParameterChanges {
   private final String tool;
   private final String toolClass;
   private final ParameterChanges enclosing = CURRENT.get();
-  private final Set<Object> written = ConcurrentHashMap.newKeySet();
+  final Set<Object> written = ConcurrentHashMap.newKeySet();
+  private final long beganNanos = System.nanoTime();
   private final Thread caller = Thread.currentThread();
   private final Set<ParameterChanges> overlapping = ConcurrentHashMap.newKeySet();
 
@@ -113,16 +114,12 @@ final class ParameterChanges {
     }
   }
 
-  /**
-   * A write on a thread that runs no tool, such as one that a tool started, may belong to any call.
-   */
-  static void noteWrite(WatchedParameters map, Object name) {
-    if (CURRENT.get() == null) {
-      map.writtenElsewhere.add(name);
-    }
+  /** Returns false if this thread runs no tool. */
+  static boolean noteWrite(Object name) {
     for (ParameterChanges call = CURRENT.get(); call != null; call = call.enclosing) {
       call.written.add(name);
     }
+    return CURRENT.get() != null;
   }
 
   /** The concurrent calls that may have written this parameter. */
@@ -131,6 +128,13 @@ final class ParameterChanges {
     return others()
         .filter(other -> other.callKey != null && Slots.same(other.parameters, parameters))
         .filter(other -> other.written.contains(name) || (!known && other.receives))
+        .toList();
+  }
+
+  /** The calls of this pass that may have had a part in a recorded change, and have run again. */
+  List<ParameterChanges> restarted(Change change) {
+    return others()
+        .filter(other -> other.callKey != null && change.rivals().contains(other.callKey))
         .toList();
   }
 
@@ -143,7 +147,8 @@ final class ParameterChanges {
 
   private boolean hasKnownWriters(Object name) {
     return parameters.asMap() instanceof WatchedParameters map
-        && !map.writtenElsewhere.contains(name)
+        && map.isWrittenOnlyByTools(
+            name, others().mapToLong(other -> other.beganNanos).reduce(beganNanos, Math::min))
         && (written.contains(name) || others().anyMatch(other -> other.written.contains(name)));
   }
 
@@ -152,7 +157,7 @@ final class ParameterChanges {
     return overlapping.stream().filter(other -> !other.encloses(this));
   }
 
-  private boolean encloses(ParameterChanges other) {
+  boolean encloses(ParameterChanges other) {
     return run instanceof LiveRun live && live.encloses(body, other.scope);
   }
 
@@ -169,7 +174,13 @@ final class ParameterChanges {
   List<ParameterChanges> rivals(Seen old) {
     return others()
         .filter(other -> other.receives || !receives || old.parameter().equals(TOOLS))
-        .filter(other -> other.graph.contains(old.object()))
+        // A call that began before a parameter was put there records all of it.
+        .filter(
+            other ->
+                other.graph.contains(old.object())
+                    || (Slots.same(other.parameters, parameters)
+                        && !Slots.same(
+                            other.before.get(old.parameter()), before.get(old.parameter()))))
         .toList();
   }
 
@@ -179,6 +190,12 @@ final class ParameterChanges {
 
   /** For a recorded change in which an unfinished call may have had a part. */
   void cannotRepeat(Change change) {
+    if (change.isNew()) {
+      // Which object the parameter holds now depends on the order of the calls.
+      cannotRestore(
+          change, "Put it into the parameters before the conversation starts. " + USE_TURNS);
+      return;
+    }
     LostChanges.reportRepeat(
         run,
         "an unfinished tool must run again, but it ran together with one that recorded a change to %s, so that change may be made twice. For new runs, run the tools that use it one at a time, or let each put its own parameter"

@@ -30,9 +30,12 @@ record PassChanges(
 
   private static final Map<Run, PassChanges> PASSES = new MapMaker().weakKeys().makeMap();
 
-  /** The key of an object's latest version among the versions of its slots. */
+  /** Keys among the versions of an object's slots. */
   enum Whole {
-    OBJECT
+    /** Its latest version. */
+    OBJECT,
+    /** The hash of what a replay last left in it. */
+    RESTORED
   }
 
   static PassChanges of(Run run) {

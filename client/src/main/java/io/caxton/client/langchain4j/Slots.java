@@ -112,6 +112,18 @@ final class Slots {
         .sum();
   }
 
+  /** Valid only within one process. */
+  static int hash(Map<Object, Object> slots) {
+    return slots.values().stream()
+        .map(
+            value ->
+                PlainValues.isSingle(value)
+                    ? Objects.hashCode(value)
+                    : System.identityHashCode(value))
+        .toList()
+        .hashCode();
+  }
+
   @SuppressWarnings("ReferenceEquality")
   static boolean same(Object one, Object other) {
     return one == other || (PlainValues.isSingle(one) && Objects.equals(one, other));

@@ -3,11 +3,13 @@ package io.caxton.client.langchain4j;
 import dev.langchain4j.invocation.InvocationParameters;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Replaces the map of an invocation's parameters, to tell which of several concurrent tools writes
@@ -16,9 +18,13 @@ import java.util.function.Function;
 class WatchedParameters extends ConcurrentHashMap<String, Object> {
   private static final long serialVersionUID = 1;
 
-  final transient ConcurrentHashMap<String, Object> original;
+  private final transient ConcurrentHashMap<String, Object> original;
 
-  final transient Set<Object> writtenElsewhere = ConcurrentHashMap.newKeySet();
+  /** What the last write of a tool left. A view of the map can change it unnoticed. */
+  private final transient Map<Object, Optional<Object>> left = new ConcurrentHashMap<>();
+
+  /** When a thread that runs no tool last wrote each parameter. Any tool may have started it. */
+  private final transient Map<Object, Long> writtenElsewhere = new ConcurrentHashMap<>();
 
   WatchedParameters(Map<String, Object> map) {
     original =
@@ -46,9 +52,25 @@ class WatchedParameters extends ConcurrentHashMap<String, Object> {
     }
   }
 
-  private Map<String, Object> writing(Object name) {
-    ParameterChanges.noteWrite(this, name);
-    return original;
+  boolean isWrittenOnlyByTools(Object name, long sinceNanos) {
+    return left.containsKey(name)
+        && Slots.same(left.get(name).orElse(null), original.get(name))
+        && writtenElsewhere.getOrDefault(name, sinceNanos) - sinceNanos <= 0;
+  }
+
+  private <T> T write(Object name, Supplier<T> change) {
+    if (!ParameterChanges.noteWrite(name)) {
+      writtenElsewhere.put(name, System.nanoTime());
+    }
+    T result = change.get();
+    left.compute(name, (same, earlier) -> Optional.ofNullable(original.get(name)));
+    return result;
+  }
+
+  /** A caller that gets an existing object will probably change it. */
+  private Object writeIfAbsent(String name, Supplier<Object> change) {
+    Object present = original.get(name);
+    return present != null && PlainValues.isSingle(present) ? present : write(name, change);
   }
 
   final Object writeReplace() {
@@ -62,53 +84,53 @@ class WatchedParameters extends ConcurrentHashMap<String, Object> {
 
   @Override
   public Object put(String name, Object value) {
-    return writing(name).put(name, value);
+    return write(name, () -> original.put(name, value));
   }
 
   @Override
   public Object putIfAbsent(String name, Object value) {
-    return writing(name).putIfAbsent(name, value);
+    return writeIfAbsent(name, () -> original.putIfAbsent(name, value));
   }
 
   @Override
   public Object remove(Object name) {
-    return writing(name).remove(name);
+    return write(name, () -> original.remove(name));
   }
 
   @Override
   public boolean remove(Object name, Object value) {
-    return writing(name).remove(name, value);
+    return write(name, () -> original.remove(name, value));
   }
 
   @Override
   public Object replace(String name, Object value) {
-    return writing(name).replace(name, value);
+    return write(name, () -> original.replace(name, value));
   }
 
   @Override
   public boolean replace(String name, Object old, Object value) {
-    return writing(name).replace(name, old, value);
+    return write(name, () -> original.replace(name, old, value));
   }
 
   @Override
   public Object computeIfAbsent(String name, Function<? super String, ?> build) {
-    return writing(name).computeIfAbsent(name, build);
+    return writeIfAbsent(name, () -> original.computeIfAbsent(name, build));
   }
 
   @Override
   public Object computeIfPresent(
       String name, BiFunction<? super String, ? super Object, ?> change) {
-    return writing(name).computeIfPresent(name, change);
+    return write(name, () -> original.computeIfPresent(name, change));
   }
 
   @Override
   public Object compute(String name, BiFunction<? super String, ? super Object, ?> change) {
-    return writing(name).compute(name, change);
+    return write(name, () -> original.compute(name, change));
   }
 
   @Override
   public Object merge(String name, Object value, BiFunction<Object, Object, ?> change) {
-    return writing(name).merge(name, value, change);
+    return write(name, () -> original.merge(name, value, change));
   }
 
   @Override

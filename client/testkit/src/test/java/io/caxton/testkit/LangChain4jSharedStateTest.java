@@ -7,19 +7,24 @@ import dev.langchain4j.service.AiServices;
 import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.langchain4j.RecordedTools;
 import io.caxton.v1.TaskState;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Phaser;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** What a replay restores after concurrent tools have changed the same data. */
 class LangChain4jSharedStateTest extends LangChain4jStateTestBase {
@@ -30,7 +35,7 @@ class LangChain4jSharedStateTest extends LangChain4jStateTestBase {
     threads = closing(Executors.newVirtualThreadPerTaskExecutor());
     String id =
         twice(
-            "read read",
+            "read:1 read:2",
             () -> Map.of("value", new AtomicInteger(), "log", new CopyOnWriteArrayList<>()),
             parameters -> {
               both.arriveAndAwaitAdvance();
@@ -50,7 +55,7 @@ class LangChain4jSharedStateTest extends LangChain4jStateTestBase {
     threads = closing(Executors.newVirtualThreadPerTaskExecutor());
     String id =
         twice(
-            "read read",
+            "read:1 read:2",
             () -> Map.of("value", new AtomicInteger()),
             parameters -> {
               int count = parameters.<AtomicInteger>get("value").incrementAndGet();
@@ -108,7 +113,7 @@ class LangChain4jSharedStateTest extends LangChain4jStateTestBase {
     threads = closing(Executors.newVirtualThreadPerTaskExecutor());
     String id =
         twice(
-            "read read",
+            "read:1 read:2",
             Map::of,
             parameters -> {
               int number = tries.incrementAndGet();
@@ -151,5 +156,62 @@ class LangChain4jSharedStateTest extends LangChain4jStateTestBase {
     result(submit(retried("q", 1)));
     earlier.put("later", 1);
     assertThat(parameters.asMap()).isEqualTo(earlier).isEqualTo(Map.of("value", "set", "later", 1));
+  }
+
+  /**
+   * Generated: tools begin at different times, create their data on demand, and one may be
+   * interrupted.
+   */
+  @ParameterizedTest
+  @MethodSource("seeds")
+  @SuppressWarnings("unchecked")
+  void shouldKeepEveryChangeOnceOrRejectTheReplay(long seed) {
+    System.out.println("-Dcaxton.seed=" + seed);
+    var random = new Random(seed);
+    int interrupted = random.nextInt(12);
+    boolean counts = random.nextInt(3) == 0;
+    var tries = new AtomicInteger();
+    Runnable jitter = () -> LockSupport.parkNanos(15_000_000L * random.nextInt(3));
+    threads =
+        work ->
+            Thread.startVirtualThread(
+                () -> {
+                  jitter.run();
+                  work.run();
+                });
+    String id =
+        twice(
+            "read:1 read:2 read:3 read:4, read:5 read:6",
+            Map::of,
+            parameters -> {
+              var list =
+                  counts
+                      ? new ArrayList<>()
+                      : (List<Object>)
+                          parameters
+                              .asMap()
+                              .computeIfAbsent("list", name -> new CopyOnWriteArrayList<>());
+              jitter.run();
+              list.add("x");
+              if (counts) {
+                parameters.asMap().merge("count", 1, (sum, one) -> (int) sum + 1);
+              }
+              jitter.run();
+              if (tries.getAndIncrement() == interrupted) {
+                throw pass.fail(new IllegalStateException("interrupted"));
+              }
+            },
+            parameters -> parameters.asMap().toString());
+    if (interrupted >= 6 || ended(id).getState() == TaskState.TASK_STATE_COMPLETED) {
+      assertThat(result(id)).isEqualTo(counts ? "{count=6}" : "{list=[x, x, x, x, x, x]}");
+    } else {
+      assertThat(ended(id).getFailuresList().getLast().getMessage()).contains("one at a time");
+    }
+  }
+
+  static LongStream seeds() {
+    boolean fresh = Boolean.getBoolean("caxton.long");
+    long first = Long.getLong("caxton.seed", fresh ? System.nanoTime() : 1);
+    return LongStream.range(first, first + (fresh ? 100 : 6));
   }
 }
