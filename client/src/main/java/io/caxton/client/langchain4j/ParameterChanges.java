@@ -192,8 +192,7 @@ final class ParameterChanges {
   void cannotRepeat(Change change) {
     if (change.isNew()) {
       // Which object the parameter holds now depends on the order of the calls.
-      cannotRestore(
-          change, "Put it into the parameters before the conversation starts. " + USE_TURNS);
+      cannotRestore(change, USE_TURNS);
       return;
     }
     LostChanges.reportRepeat(
