@@ -8,7 +8,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import example.WalletAgent.Amount;
 import example.WalletAgent.Wallet;
 import io.caxton.client.durable.RunHandle;
+import io.caxton.v1.Label;
+import io.caxton.v1.ListTasksRequest;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -35,5 +38,19 @@ class TypedStateExamplesTest extends ExampleTestBase {
     try (var agent = StockAgent.start(client)) {
       assertThat(agent.read(Object::toString)).isEqualTo("Stock[units={pen=3}]");
     }
+  }
+
+  @Test
+  void shouldEraseOnlyOneCustomer() {
+    for (String customer : List.of("17", "170")) {
+      submit(
+          task("orders", "")
+              .setId(customer)
+              .addLabels(Label.newBuilder().setKey("customer").setValue(customer)));
+    }
+    EraseCustomer.main(new String[] {caxton.address()});
+    assertThat(client.tasks().list(ListTasksRequest.getDefaultInstance()).join().getTasksList())
+        .map(task -> task.getId())
+        .containsExactly("170");
   }
 }
