@@ -14,12 +14,18 @@ import io.caxton.v1.PutRouteRequest;
 import io.caxton.v1.RouteTarget;
 import io.caxton.v1.TaskState;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -108,6 +114,61 @@ class ClusterScrubTest {
     assertThat(cli("cluster scrub --json").succeeded().output())
         .containsPattern("\"complete\": ?true");
     assertCleanAndWhole();
+  }
+
+  @Test
+  void shouldKeepTheLateWritesOfAnErasedRunOutOfTheLog() throws IOException {
+    cluster = clusters.of(1).start();
+    client = clusters.closing(cluster.client());
+    Ask ask = new Ask(client);
+    var agent = ask.register("worker", Duration.ofMinutes(10));
+    for (String id : List.of("gone", "kept")) {
+      ask.submit(NewTask.newBuilder().setId(id).setQueue("q").build());
+    }
+    String holder = "'agent_id':'worker','epoch':" + agent.getEpoch();
+    String fence =
+        post("tasks/claim", holder + ",'queues':['q'],'max_tasks':2,'lease_millis':600000")
+            .replaceAll("(?s).*\"fence\": ?\"(\\d+).*", "$1");
+    cli("run erase gone --yes").succeeded();
+    cli("cluster scrub").succeeded();
+
+    String gone = "{'task_id':'gone','fence':" + fence;
+    String kept = "{'task_id':'kept','fence':" + fence + ",'result_text':'" + KEPT + "'}";
+    Map.of(
+            "runs/advance",
+                holder + ",'items':[" + gone + ",'key':'k','step':{'result_text':'$'}}]",
+            "tasks/complete",
+                holder + ",'completions':[" + gone + ",'result_text':'$'}," + kept + "]",
+            "tasks/fail", holder + ",'failures':[" + gone + ",'message':'$'}]",
+            "tasks/extend", holder + ",'extensions':[" + gone + ",'progress':'$'}]",
+            "documents/write", "'task_fence':" + gone + "},'writes':[{'key':'$','value_text':'$'}]",
+            "commits/commit",
+                holder
+                    + ",'events':[{'body_text':'$'}],'completions':["
+                    + gone
+                    + ",'result_text':'$'}]")
+        .forEach(
+            (call, fields) ->
+                assertThat(post(call, fields.replace("$", MARKER)))
+                    .as(call)
+                    .contains("NOT_FOUND", "gone"));
+
+    assertThat(ask.task("kept").getResult().toStringUtf8()).isEqualTo(KEPT);
+    assertThat(marked(cluster.awaitLeader().dataDir())).isEmpty();
+  }
+
+  private String post(String call, String fields) {
+    try (HttpClient http = HttpClient.newHttpClient()) {
+      return http.sendAsync(
+              HttpRequest.newBuilder(
+                      URI.create(
+                          "http://" + cluster.awaitLeader().addresses().admin() + "/v1/" + call))
+                  .POST(HttpRequest.BodyPublishers.ofString("{" + fields.replace('\'', '"') + "}"))
+                  .build(),
+              HttpResponse.BodyHandlers.ofString())
+          .join()
+          .body();
+    }
   }
 
   /** Stores the marker among so much live data that ordinary compaction leaves it alone. */

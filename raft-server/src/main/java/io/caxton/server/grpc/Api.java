@@ -15,6 +15,7 @@ import io.caxton.server.grpc.apart.CommitsService;
 import io.caxton.server.grpc.apart.ConflictsService;
 import io.caxton.server.grpc.apart.ValuesService;
 import io.caxton.server.grpc.call.Admission;
+import io.caxton.server.grpc.call.LateWrites;
 import io.caxton.server.grpc.call.QuotaGate;
 import io.caxton.server.grpc.call.ReadCalls;
 import io.caxton.server.grpc.call.Reads;
@@ -104,7 +105,8 @@ public final class Api implements AutoCloseable {
       LongSupplier wallClock,
       ClockControl clock,
       Consumer<Effect.Measured> measures,
-      TaskTraces traces) {}
+      TaskTraces traces,
+      LongSupplier scrubPosition) {}
 
   /** Scans take at most this share of the processors, and one thread at least. */
   private static final int PROCESSORS_PER_SCAN = 4;
@@ -146,7 +148,8 @@ public final class Api implements AutoCloseable {
             selfId,
             bounds.quorumSilenceMillisMax(),
             node.apart()::refuseIfApart,
-            node.traces());
+            node.traces(),
+            new LateWrites(node.scrubPosition(), node.engine().views()::newest));
     Merger merger = node.apart().merger(writes::proposeAdmitted);
     Reads reads =
         new Reads(

@@ -238,7 +238,8 @@ public final class NodeServer implements AutoCloseable {
             wallClock,
             (request, cancelled) -> timeLapse().advance(request, cancelled),
             new RecoveryMetrics(metrics.counters())::count,
-            TaskTraces.of(System.getenv(), selfId));
+            TaskTraces.of(System.getenv(), selfId),
+            localScrub::requestedPosition);
     api = new Api(node, new Api.Bounds(config.get(Settings.STREAMS_MAX), silenceMillisMax));
     lookouts = Lookouts.of(config, node, api);
     members =

@@ -39,6 +39,7 @@ public final class LocalScrub implements AutoCloseable {
   private final BooleanSupplier ready;
   private final ScheduledExecutorService timer = new Timer("caxton-local-scrub");
 
+  private volatile long requestedPosition;
   private volatile Optional<NodeScrub> progress = Optional.empty();
 
   /**
@@ -74,6 +75,11 @@ public final class LocalScrub implements AutoCloseable {
     return progress.map(last -> last.toBuilder().setCleanPosition(cleanPosition()).build());
   }
 
+  /** That of the latest scrub, or 0. It takes no lock, and lags by one step. */
+  public long requestedPosition() {
+    return requestedPosition;
+  }
+
   /** Falls again if this node fetches files from a node that is not clean yet. */
   private long cleanPosition() {
     return Math.min(
@@ -84,6 +90,7 @@ public final class LocalScrub implements AutoCloseable {
   private void look() {
     try {
       ScrubState scrub = engine.live().scrub();
+      requestedPosition = scrub.getRequestedPosition();
       if (scrub.getRequestedPosition() > 0) {
         progress = Optional.of(step(scrub).build());
       }

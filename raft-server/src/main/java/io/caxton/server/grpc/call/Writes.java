@@ -29,6 +29,7 @@ public final class Writes {
   private final long quorumSilenceMillisMax;
   private final Runnable refuseIfApart;
   private final TaskTraces traces;
+  private final LateWrites late;
 
   public Writes(
       Consensus consensus,
@@ -39,7 +40,8 @@ public final class Writes {
       String selfId,
       long quorumSilenceMillisMax,
       Runnable refuseIfApart,
-      TaskTraces traces) {
+      TaskTraces traces,
+      LateWrites late) {
     this.consensus = consensus;
     this.proposer = proposer;
     this.admission = admission;
@@ -49,6 +51,7 @@ public final class Writes {
     this.quorumSilenceMillisMax = quorumSilenceMillisMax;
     this.refuseIfApart = refuseIfApart;
     this.traces = traces;
+    this.late = late;
   }
 
   /** Checks and proposes a client's request; answers its call with what comes of it. */
@@ -118,7 +121,7 @@ public final class Writes {
 
   private CompletableFuture<Result> submit(Command command, Priority priority) {
     return proposer
-        .propose(command, priority)
+        .propose(late.withoutErasedContent(command), priority)
         .thenApply(result -> unlessRefused(lane.noted(command, result)));
   }
 
