@@ -2,7 +2,6 @@ package io.caxton.client;
 
 import com.google.protobuf.ByteString;
 import io.caxton.client.call.Calls;
-import io.caxton.client.envelope.Envelopes;
 import io.caxton.text.Envelope;
 import io.caxton.text.ReferenceText;
 import io.caxton.v1.Document;
@@ -58,7 +57,6 @@ public final class Documents {
    * Applies the whole batch, or fails with a {@link DefiniteFailure} if a condition does not hold.
    */
   public CompletableFuture<WriteDocumentsResponse> write(DocumentBatch batch) {
-    batch.writes().forEach(write -> Envelopes.checkPlain(write.getValue(), "a document"));
     WriteDocumentsRequest.Builder request =
         WriteDocumentsRequest.newBuilder()
             .setFleet(fleet)

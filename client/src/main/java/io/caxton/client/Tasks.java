@@ -6,7 +6,6 @@ import io.caxton.client.batch.SubmitAll;
 import io.caxton.client.batch.TaskBatches;
 import io.caxton.client.batch.TaskGets;
 import io.caxton.client.call.Calls;
-import io.caxton.client.envelope.Envelopes;
 import io.caxton.client.failure.CallFailure;
 import io.caxton.client.store.References;
 import io.caxton.client.trace.Traced;
@@ -61,7 +60,6 @@ public final class Tasks {
    * there already. Gathered with other callers' submits.
    */
   public CompletableFuture<Submitted> submit(NewTask task) {
-    Envelopes.checkPlain(task.getPayload(), "the payload");
     return submits.offer(calls.references().slim(Traced.task(task)));
   }
 
@@ -74,7 +72,6 @@ public final class Tasks {
    * With ids of the caller's choice the same list may simply be submitted again.
    */
   public CompletableFuture<SubmitTasksResponse> submitAll(List<NewTask> tasks) {
-    tasks.forEach(task -> Envelopes.checkPlain(task.getPayload(), "a payload"));
     return new SubmitAll(calls, fleet, calls.references().slimAll(Traced.tasks(tasks))).run();
   }
 

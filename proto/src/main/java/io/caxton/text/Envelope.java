@@ -22,7 +22,7 @@ public final class Envelope {
   /** Replaces an envelope in a shortened response, because half of one cannot be decrypted. */
   public static final ByteString OMITTED = ByteString.copyFromUtf8(BYTES_PREFIX);
 
-  private static final String STEM = "caxton-encrypted";
+  public static final String STEM = "caxton-encrypted";
   private static final ByteString STEM_BYTES = ByteString.copyFromUtf8(STEM);
   private static final Pattern HEADER = Pattern.compile(STEM + "(?:-text)?:([0-9a-f]{32})?:");
   private static final int HEADER_BYTES_MAX = 64;

@@ -34,6 +34,10 @@ public final class References {
   static final String SET_ASIDE = ".unused";
 
   private static final int ABOVE_BYTES_MIN = 256;
+
+  /** Visiting the fields of a larger message is faster than searching its bytes. */
+  private static final int SEARCHED_BYTES_MAX = 4096;
+
   private static final Set<String> CONTENTS = Set.of("payload", "result", "body", "value");
 
   /** What {@link #save} gave, by identity: equal bytes from elsewhere are a user's text. */
@@ -122,6 +126,7 @@ public final class References {
 
   /** The bytes themselves, or a reference if they are above the bound or would be taken for one. */
   public ByteString slim(ByteString bytes) {
+    Envelopes.checkPlain(bytes, "a payload, result, body or document");
     return bytes.size() <= aboveBytes && !isLookAlike(bytes)
         ? bytes
         : save(bytes, bytes.isValidUtf8() ? "text/plain" : "application/octet-stream");
@@ -130,7 +135,8 @@ public final class References {
   /** The same for every payload, result, body and document value in a request. */
   @SuppressWarnings("unchecked") // A builder builds its own type.
   public <M extends Message> M slim(M message) {
-    if (store.isEmpty() || (message.getSerializedSize() <= aboveBytes && !hasPrefix(message))) {
+    if (message.getSerializedSize() <= Math.min(aboveBytes, SEARCHED_BYTES_MAX)
+        && !hasPrefix(message)) {
       return message;
     }
     Message.Builder slim = message.toBuilder();
@@ -142,7 +148,7 @@ public final class References {
 
   /** The same for each of them. */
   public <M extends Message> List<M> slimAll(List<M> messages) {
-    return store.isEmpty() ? messages : messages.stream().map(one -> slim(one)).toList();
+    return messages.stream().map(one -> slim(one)).toList();
   }
 
   /** Whether these are a user's bytes that only have the form of a reference. */
@@ -151,10 +157,8 @@ public final class References {
   }
 
   private static boolean hasPrefix(Message message) {
-    return message
-        .toByteString()
-        .toString(StandardCharsets.ISO_8859_1)
-        .contains(ReferenceText.PREFIX);
+    String text = message.toByteString().toString(StandardCharsets.ISO_8859_1);
+    return text.contains(ReferenceText.PREFIX) || text.contains(Envelope.STEM);
   }
 
   /** What readers are given for bytes that are handed to {@link #slim}. */

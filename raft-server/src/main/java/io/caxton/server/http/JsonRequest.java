@@ -10,6 +10,7 @@ import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.caxton.server.error.RefusedException;
+import io.caxton.text.Envelope;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -83,6 +84,13 @@ final class JsonRequest {
             field.isRepeated()
                 ? list(field, value, name, into, at)
                 : value(field, value, name, into, at);
+        if (field.getJavaType() != FieldDescriptor.JavaType.MESSAGE && Envelope.isIn(read)) {
+          // A worker would wait forever for the key of such a value.
+          throw RefusedException.invalid(
+              at,
+              "has the form of an encrypted value (caxton-encrypted:), which is reserved; send it"
+                  + " as JSON");
+        }
         Object earlier = given.put(key, read);
         if (earlier != null && !earlier.equals(read)) {
           throw StrictJson.conflict(at);

@@ -79,6 +79,7 @@ class JsonRequestTest {
           {"tasks": [{"id": 7}]}               | tasks[0].id       | JSON string
           {"tasks": [{"payload": "hello!"}]}   | tasks[0].payload  | payload_text
           {"tasks": [{"payload": "hi"}]}       | tasks[0].payload  | payload_text
+          {"tasks": [{"payload_text": "caxton-encrypted::x"}]} | tasks[0].payload_text | reserved
           {"tasks": [{"late_results": "no"}]}  | tasks[0].late_results | PARK
           """)
   void shouldSayWhereAMistakeIs(String json, String field, String hint) {
