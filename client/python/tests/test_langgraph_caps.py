@@ -267,7 +267,7 @@ def test_a_response_without_usage_spends_its_reservation(app):
 
     graph = serve(app, Cap("cents", 100), node, units={"cents": lambda reply: 0})
     with app.worker():
-        assert spent(graph.submit_sync({"messages": []})) == [10]
+        assert spent(graph.submit_sync({"messages": []})) == [1]
 
 
 @long
@@ -287,4 +287,4 @@ def test_a_stream_that_stays_open_spends_its_reservation(app):
     stream = model.stream("[]")
     graph = serve(app, Cap("tokens", 1000), lambda state: {"messages": [next(stream).text]})
     with app.worker():
-        assert spent(graph.submit_sync({"messages": []})) == [100]
+        assert spent(graph.submit_sync({"messages": []})) == [10]

@@ -77,7 +77,7 @@ class SpendingCapsTest extends WorkflowTestBase {
   void shouldSpendTheReservationIfTheUsageIsZero() throws Exception {
     usage = new TokenUsage(0, 0);
 
-    assertThat(inputTokensOfOneCall(EffectPolicy.REPEAT)).isEqualTo(10);
+    assertThat(inputTokensOfOneCall(EffectPolicy.REPEAT)).isEqualTo(1);
   }
 
   private long inputTokensOfOneCall(EffectPolicy policy) throws Exception {

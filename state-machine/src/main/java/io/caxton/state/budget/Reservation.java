@@ -40,7 +40,7 @@ public record Reservation(List<Charge> charges, List<Charge> capped) {
   static long estimate(Budget cap) {
     return cap.getCap().getLargestCost() != 0
         ? cap.getCap().getLargestCost()
-        : Math.clamp(cap.getLimit() / 10, 1L, FIRST_ESTIMATE_MAX);
+        : Math.clamp(cap.getLimit() / 100, 1L, FIRST_ESTIMATE_MAX);
   }
 
   private static Reservation of(

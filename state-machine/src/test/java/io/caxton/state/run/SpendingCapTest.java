@@ -127,7 +127,7 @@ class SpendingCapTest extends RunFixture {
     start(limit(100));
     Charge estimated = cost(1).toBuilder().setEstimated(true).build();
     send(begin("a", estimated));
-    assertThat(cap().getReserved()).isEqualTo(10);
+    assertThat(cap().getReserved()).isEqualTo(1);
     end("a", cost(60));
     assertReached(begin("b", estimated));
     RunItem.Builder child = child("c", false);
