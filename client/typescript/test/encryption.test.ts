@@ -5,6 +5,7 @@ import { test } from "node:test";
 import { AesGcmCodec, DocumentBatch } from "caxton-sdk";
 import { Envelopes } from "../dist/transport/envelopes.js";
 import { BYTES, FAILURES, INPUTS, TEXTS } from "../dist/transport/payload-fields.js";
+import { cases as served } from "./serving.js";
 
 const cases = JSON.parse(readFileSync("../src/test/resources/encryption-cases.json", "utf8")) as {
   keys: string;
@@ -37,4 +38,19 @@ test("bad keys are explained", () => {
     assert.throws(() => envelopes.open(Buffer.from(value, "base64")), new RegExp(error));
   for (const [error, keys] of Object.entries(cases.invalid_keys))
     assert.throws(() => new AesGcmCodec(keys), new RegExp(error));
+});
+
+served(0, {
+  async "long: a call that lacks a key repeats only while attempts last"({ call }) {
+    let calls = 0;
+    const pay = () => {
+      calls++;
+      envelopes.open(Buffer.from("caxton-encrypted::other:x"));
+    };
+    await assert.rejects(
+      call((run) => run.effect("pay", pay), 2),
+      /cannot decrypt/,
+    );
+    assert.equal(calls, 2);
+  },
 });

@@ -139,3 +139,23 @@ async def test_a_stored_input_of_a_child_is_the_same_after_a_rotation(app_with, 
                 await handle.answer(question, True)
                 await handle.result(20)
     assert "other arguments" not in caplog.text
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("kind", ["step", "effect"])
+async def test_a_missing_key_repeats_a_call_only_while_attempts_last(app_with, kind):
+    old, calls = app_with("1"), []
+    await app_with("2").client.documents.put("receipt", "a")
+
+    @old.task(attempts=2)
+    async def order(run) -> None:
+        async def pay(*_) -> None:
+            calls.append(1)
+            await run.client.documents.get("receipt")
+
+        await getattr(run, kind)("pay", pay)
+
+    async with old.worker():
+        with pytest.raises(RunFailed, match="no key '2'"):
+            await (await order.submit()).result(30)
+    assert len(calls) == 2

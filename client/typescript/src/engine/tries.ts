@@ -1,5 +1,12 @@
 import { checkSchema, type Schema } from "../codec.js";
-import { FinalFailure, HandlerExit, QuotaExceeded, RetryAfter, TimeoutError } from "../errors.js";
+import {
+  FinalFailure,
+  HandlerExit,
+  QuotaExceeded,
+  RetryAfter,
+  TimeoutError,
+  UnreadablePayload,
+} from "../errors.js";
 import { describe } from "../failures.js";
 import { Latch } from "../latch.js";
 import { checkInteger } from "../options.js";
@@ -78,6 +85,8 @@ export class Tries {
       const delay = error.asRetry().delay * 2 ** Math.min(this.#rejections++, 30);
       return pause(live, operation, Math.min(QUOTA_PAUSE_MILLIS_MAX, delay), error.message);
     }
+    // The code may have paid for a call, so the attempts must limit its repeats.
+    if (error instanceof UnreadablePayload) error = new RetryAfter(error.delay, error.message);
     if (live.root.running.size === 1 && !operation.scope.owner && !this.#attempts) throw error;
     const retry = error instanceof RetryAfter ? error : undefined;
     const delay = retry?.delay ?? Math.min(PAUSE_MILLIS_MAX, 200 * 2 ** this.#attempts);

@@ -17,7 +17,7 @@ from caxton._log import describe, unwrap
 from caxton._protocol import pb
 from caxton._runtime import Job, Promise, invoke, is_async, is_blocking, post, spawn
 from caxton._time import Duration, limit, seconds
-from caxton.errors import FinalFailure, HandlerExit, QuotaExceeded, RetryAfter
+from caxton.errors import FinalFailure, HandlerExit, QuotaExceeded, RetryAfter, UnreadablePayload
 
 TRIES_DEFAULT = 5
 _CONTEXTS_MAX = 100
@@ -64,6 +64,9 @@ class Tries:
             delay = min(_QUOTA_PAUSE_SECONDS_MAX, error.as_retry().delay * 2**self._rejections)
             self._rejections = min(self._rejections + 1, 30)
             return await pauses.pause(live, operation, delay, str(error))
+        if isinstance(error, UnreadablePayload):
+            # The code may have paid for a call, so the attempts must limit its repeats.
+            error = RetryAfter(error.delay, str(error))
         if live.root.running == {operation} and not self._attempts:
             raise error
         delay = min(_PAUSE_SECONDS_MAX, 0.2 * 2 ** min(self._attempts, 30))

@@ -84,7 +84,7 @@ final class JsonRequest {
             field.isRepeated()
                 ? list(field, value, name, into, at)
                 : value(field, value, name, into, at);
-        if (field.getJavaType() != FieldDescriptor.JavaType.MESSAGE && Envelope.isIn(read)) {
+        if ((read instanceof String || isForm(field, name, TEXT)) && Envelope.isIn(read)) {
           // A worker would wait forever for the key of such a value.
           throw RefusedException.invalid(
               at,

@@ -56,7 +56,7 @@ public record CapStore(Replica replica, BudgetStore budgets, Waits waits, Questi
   static boolean awaitsFirstCost(Budget cap) {
     return cap.getCap().getEstimates() >= FIRST_CALLS_MAX
         && cap.getCap().getLargestCost() == 0
-        && cap.getSpent() < UNREPORTED_CALLS_MAX * Reservation.estimate(cap);
+        && cap.getSpent() < UNREPORTED_CALLS_MAX * Reservation.FIRST_ESTIMATE_MAX;
   }
 
   static Budget.Builder count(Budget.Builder cap, Charge share, int change) {

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /** The charges of one try or grant, and what they take of each spending cap. */
 public record Reservation(List<Charge> charges, List<Charge> capped) {
-  private static final long FIRST_ESTIMATE_MAX = 4_000;
+  static final long FIRST_ESTIMATE_MAX = 4_000;
 
   public static Reservation ofGrant(Task task) {
     return of(task.getChargesList(), task.getCapsList(), cap -> 0);

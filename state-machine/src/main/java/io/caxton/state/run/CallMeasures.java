@@ -43,6 +43,12 @@ final class CallMeasures {
       add(fleet, effect.getRunId(), new RunMeasure.EffectFailed());
     }
     spent(fleet, effect, end.getSpentList());
+    if (effect.getReservedCount() == 0
+        && effect.getCappedList().stream().anyMatch(Charge::getEstimated)) {
+      // The late cost of a call whose estimate was not counted.
+      List<Charge> cost = end.getSpentList().stream().filter(Charge::getCapsOnly).toList();
+      add(fleet, effect.getRunId(), new RunMeasure.Spent(cost, cost, true));
+    }
   }
 
   void becameUnknown(Fleet fleet, RecordedEffect effect) {

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /** Recognizes the exceptions after which a handler runs again at a given time. */
 public final class RetryRequests {
   private static final Duration QUOTA_DELAY = Duration.ofSeconds(5);
-  private static final Duration KEY_DELAY = Duration.ofSeconds(2);
+  static final Duration KEY_DELAY = Duration.ofSeconds(2);
   private static final int CAUSES_MAX = 100;
 
   private RetryRequests() {}

@@ -80,7 +80,12 @@ final class Tries {
   }
 
   /** Ends the attempt, or acts as if it had if that would interrupt other steps or effects. */
-  void postpone(RuntimeException error) {
+  void postpone(RuntimeException thrown) {
+    // Code that lacks a key may have paid for a call, so the attempts must limit its repeats.
+    RuntimeException error =
+        RetryRequests.unreadable(thrown)
+            .<RuntimeException>map(problem -> RetryAfter.failure(RetryRequests.KEY_DELAY, problem))
+            .orElse(thrown);
     if (error instanceof QuotaExceeded full) {
       pauses.idle(TryPauses.Pause.after(full, rejections++).start(live));
       return;
