@@ -261,13 +261,14 @@ def test_calls_on_plain_threads_stop_at_the_cap(app):
 
 
 @long
-def test_a_response_without_usage_spends_its_reservation(app):
+def test_a_response_without_usage_is_counted_by_its_text(app):
     def node(state):
-        ScriptedChat().invoke("[]")
+        ScriptedChat().invoke(["word" * 1000, "[]"])
 
-    graph = serve(app, Cap("cents", 100), node, units={"cents": lambda reply: 0})
+    units = {"cents": lambda reply: reply.usage_metadata["total_tokens"] // 100}
+    graph = serve(app, Cap("cents", 100), node, units=units)
     with app.worker():
-        assert spent(graph.submit_sync({"messages": []})) == [1]
+        assert spent(graph.submit_sync({"messages": []})) == [10]
 
 
 @long

@@ -1,4 +1,5 @@
 import pytest
+from agents import OpenAIResponsesModel
 
 from caxton import Cap, RunFailed
 from caxton.openai_agents import Agent, CaxtonRunner
@@ -23,3 +24,23 @@ def test_model_calls_stop_at_the_cap_and_resume(app, api, stream):
         handle.resume_sync()
         handle.result_sync(30)
     assert (len(responses), [cap.spent for cap in handle.caps_sync()]) == (3, [30, 6, 0])
+
+
+@long
+def test_only_a_capped_stream_asks_for_its_usage(app, api, monkeypatch):
+    asked, original = [], OpenAIResponsesModel.stream_response
+
+    def stream_response(self, instructions, input, settings, *args, **options):
+        asked.append(settings.include_usage)
+        return original(self, instructions, input, settings, *args, **options)
+
+    monkeypatch.setattr(OpenAIResponsesModel, "stream_response", stream_response)
+
+    @app.task
+    async def chat(run) -> None:
+        await ask(Agent("clerk"), "hi", stream=True)
+
+    with app.worker():
+        chat.call_sync()
+        chat.options(caps=[Cap("tokens", 100)]).call_sync()
+    assert asked == [None, True]

@@ -2,6 +2,7 @@
 
 import inspect
 from collections.abc import AsyncIterator, Awaitable, Callable
+from dataclasses import replace
 from typing import Any
 
 from agents import (
@@ -89,6 +90,9 @@ def _begin_turn(state: State, args: tuple[Any, ...], kwargs: Record) -> tuple[An
     if isinstance(request["input"], list):
         request["input"] = state.order.sorted(request["input"])
     request["tools"] = [tool for tool in request["tools"] if not is_withdrawn(tool)]
+    if state.run._grant.capped_units and request["model_settings"].include_usage is None:
+        # With another base URL than OpenAI's, a stream would not report its cost.
+        request["model_settings"] = replace(request["model_settings"], include_usage=True)
     return tuple(request.values())[: len(args)], {name: request[name] for name in kwargs}, request
 
 

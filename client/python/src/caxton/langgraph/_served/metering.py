@@ -6,12 +6,13 @@ import threading
 from collections.abc import AsyncIterator, Callable, Mapping
 from contextlib import asynccontextmanager
 from contextvars import Context, ContextVar, copy_context
-from functools import partial
+from functools import cache, partial
 from typing import Any, cast
 from uuid import UUID
 
 from langchain_core.callbacks import BaseCallbackHandler
 from langchain_core.messages import AIMessage
+from langchain_core.messages.utils import count_tokens_approximately
 from langchain_core.outputs import LLMResult
 from langchain_core.tracers.context import register_configure_hook
 
@@ -39,6 +40,21 @@ def _calling_context() -> Context:
     """A plain thread inherits no context, so it uses that of the code that started it."""
     own = copy_context()
     return own if _meter in own else (starter() or own).copy()
+
+
+def _with_approximate_usage(request: list[Any], reply: AIMessage) -> AIMessage:
+    _warn_of_missing_usage()
+    given, made = count_tokens_approximately(request), count_tokens_approximately([reply])
+    usage = {"input_tokens": given, "output_tokens": made, "total_tokens": given + made}
+    return reply.model_copy(update={"usage_metadata": usage})
+
+
+@cache
+def _warn_of_missing_usage() -> None:
+    log.warning(
+        "a model reports no usage, so spending caps count its tokens from the length of its text. "
+        "For exact counts from ChatOpenAI, set stream_usage=True"
+    )
 
 
 class _CurrentMeter:
@@ -75,6 +91,7 @@ class _Meter(BaseCallbackHandler):
         self._live, self._units = live, units
         self._loop = asyncio._get_running_loop()
         self._calls: dict[UUID, tuple[object, Reservation]] = {}
+        self._requests: dict[UUID, list[Any]] = {}
 
     @property
     def on_llm_start(self) -> Callable[..., None]:
@@ -89,7 +106,14 @@ class _Meter(BaseCallbackHandler):
     on_chat_model_start = on_llm_start
 
     def _start(
-        self, caller: Caller, /, *_: Any, run_id: UUID, batch_size: int = 1, **more: Any
+        self,
+        caller: Caller,
+        _: Any,
+        prompts: list[Any],
+        /,
+        run_id: UUID,
+        batch_size: int = 1,
+        **more: Any,
     ) -> None:
         live, batch = self._live, more.get("invocation_params")
         if not (charges := _estimates(live.grant, {*_TOKENS, *self._units}, self._enclosing())):
@@ -99,6 +123,8 @@ class _Meter(BaseCallbackHandler):
             shared = (each for its, each in self._calls.values() if batch_size > 1 and its is batch)
             reservation = next(shared, None) or Reservation(live, charges, batch_size, caller)
             self._calls[run_id] = batch, reservation
+            prompt = prompts[0] if isinstance(prompts[0], list) else prompts
+            self._requests[run_id] = [*prompt, *map(str, (batch or {}).get("tools") or ())]
         run_sync(reservation.wait())
 
     def on_llm_new_token(self, *_: Any, run_id: UUID, **__: Any) -> None:
@@ -108,8 +134,9 @@ class _Meter(BaseCallbackHandler):
     on_stream_event = on_llm_new_token
 
     def on_llm_end(self, response: LLMResult, *, run_id: UUID, **_: Any) -> None:
+        request = self._requests.get(run_id, [])
         if reservation := self._take(run_id):
-            run_sync(reservation.report(self._measure(reservation.units, response)))
+            run_sync(reservation.report(self._measure(reservation.units, request, response)))
 
     def on_llm_error(self, error: BaseException, *, run_id: UUID, **_: Any) -> None:
         if reservation := self._take(run_id):
@@ -119,6 +146,7 @@ class _Meter(BaseCallbackHandler):
 
     def _take(self, run_id: UUID) -> Reservation | None:
         with self._live.lock:
+            self._requests.pop(run_id, None)
             return self._calls.pop(run_id, (None, None))[1]
 
     def _enclosing(self) -> list[Charge]:
@@ -130,7 +158,7 @@ class _Meter(BaseCallbackHandler):
             scope = scope.owner.scope
         return charges
 
-    def _measure(self, units: list[str], response: LLMResult) -> dict[str, int]:
+    def _measure(self, units: list[str], request: list[Any], response: LLMResult) -> dict[str, int]:
         first = next((each for choices in response.generations for each in choices), None)
         message: Any = getattr(first, "message", None)
         usage = getattr(message, "usage_metadata", None)
@@ -141,9 +169,13 @@ class _Meter(BaseCallbackHandler):
                 # LangChain marks a response from its cache in this way.
                 if usage.get("total_cost") == 0:
                     spent[unit] = 0
-                elif not usage.get("total_tokens"):
                     continue
-                elif measure := self._units.get(unit):
+                if not usage.get("total_tokens"):
+                    message = _with_approximate_usage(
+                        request, message or AIMessage(first.text if first else "")
+                    )
+                    usage = message.usage_metadata
+                if measure := self._units.get(unit):
                     spent[unit] = max(0, math.ceil(measure(message)))
                 else:
                     spent[unit] = int(next(usage[name] for name in _TOKENS[unit] if name in usage))

@@ -62,6 +62,19 @@ public record Reservation(List<Charge> charges, List<Charge> capped) {
     return new Reservation(charges, capped);
   }
 
+  /** The charges, with the amounts that the caps reserved for the estimated ones. */
+  public List<Charge> withEstimates() {
+    return charges.stream()
+        .map(
+            charge ->
+                charge.getEstimated()
+                    ? charge.toBuilder()
+                        .setAmount(largest(capped, charge.getUnit()).orElse(charge.getAmount()))
+                        .build()
+                    : charge)
+        .toList();
+  }
+
   /** The amounts on stored budgets and caps. */
   List<Charge> onRows() {
     return charges.isEmpty()

@@ -373,7 +373,10 @@ final class EffectStore {
   private RecordedEffect.Builder charged(RecordedEffect.Builder effect, List<Charge> reported) {
     if (effect.getReservedCount() > 0 && replica.progress().recordsHistory()) {
       List<Charge> total =
-          BudgetStore.addSpent(effect.getSpentList(), effect.getReservedList(), reported);
+          BudgetStore.addSpent(
+              effect.getSpentList(),
+              Reservation.ofIntent(effect.build()).withEstimates(),
+              reported);
       effect.clearSpent().addAllSpent(total);
     }
     return effect.clearReserved();
