@@ -1,5 +1,6 @@
 package io.caxton.client.durable;
 
+import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.CaxtonException;
@@ -8,6 +9,7 @@ import io.caxton.client.agent.effect.Keys;
 import io.caxton.client.agent.life.AgentLife;
 import io.caxton.client.agent.life.Lives;
 import io.caxton.client.codec.Codec;
+import io.caxton.client.codec.UnreadablePayload;
 import io.caxton.client.envelope.Envelopes;
 import io.caxton.client.run.Budgets;
 import io.caxton.v1.ChangeTasksRequest;
@@ -353,6 +355,7 @@ public final class RunHandle<O> {
     } catch (TimeoutException outage) {
       return Optional.empty();
     } catch (ExecutionException e) {
+      Throwables.throwIfInstanceOf(e.getCause(), UnreadablePayload.class);
       if (!(e.getCause() instanceof CaxtonException failure)) {
         throw new CompletionException(e.getCause());
       }

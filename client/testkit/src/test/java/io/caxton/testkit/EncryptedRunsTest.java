@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.codec.AesGcmCodec;
+import io.caxton.client.codec.UnreadablePayload;
+import io.caxton.client.durable.Worker;
+import io.caxton.client.durable.Workflow;
 import org.junit.jupiter.api.Test;
 
 /** A worker without keys meets values that are encrypted, or that only look so. */
@@ -29,6 +32,12 @@ class EncryptedRunsTest extends RunTestBase {
     assertThat(ended(submit(retried("q", 2))).getFailuresList().getLast().getMessage())
         .contains("no keys");
     assertThat(calls).hasSize(2);
+
+    Workflow<String, String> echo = Workflow.of("echo", String.class, String.class);
+    closing(Worker.builder(keyed).handle(echo, (run, text) -> text).start());
+    String id = echo.submit(keyed, "a").id();
+    assertThatThrownBy(() -> echo.handle(client, id).result())
+        .isInstanceOf(UnreadablePayload.class);
   }
 
   @Test

@@ -249,7 +249,8 @@ public final class RunErase extends ClientCommand {
     if (yes) {
       lines.add("To remove the bytes from the nodes' files, run 'caxton cluster scrub'.");
       lines.add(
-          "Then run 'caxton store prune' if you use an object store, and replace older backups.");
+          "Then replace older backups. An object store needs 'caxton store prune' twice, each after"
+              + " its --grace period.");
     }
     return String.join("\n", lines);
   }
