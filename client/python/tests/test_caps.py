@@ -5,6 +5,8 @@ import pytest
 from waiting import until
 
 from caxton import CAPS_ONLY, App, Cap, Charge, KeyedAgent, RunFailed
+from caxton._engine.effect_call import _warn_of_missing_usage
+from caxton.charge import _Estimate
 
 long = pytest.mark.long
 TEN = [Charge(CAPS_ONLY, "cents", 10)]
@@ -176,3 +178,15 @@ def test_each_call_of_a_keyed_method_has_its_own_cap(app):
         asking.answer_sync(asking.question_sync(timeout=30), True)
         assert asking.result_sync(30) == 2
         fails(KeyedAgent(app, "cart", 0).remote("buy").submit_sync("eve", 3), "20 of 25")
+
+
+def test_an_estimate_without_a_report_logs_one_warning(app, caplog):
+    @app.task(caps=[Cap("tokens", 1000)])
+    async def chat(run) -> None:
+        for key in "ab":
+            await run.effect(key, lambda _: None, charges=[_Estimate(CAPS_ONLY, "tokens", 1)])
+
+    _warn_of_missing_usage.cache_clear()
+    with app.worker():
+        chat.call_sync()
+    assert caplog.text.count("reported no usage") == 1

@@ -16,6 +16,8 @@ import type { DurableOptions, Generated, MeteredResponse, Model } from "./option
 import type { Tools } from "./tools.js";
 import { load, store } from "./values.js";
 
+let warnedOfUsage = false;
+
 type Params = Parameters<Model["doStream"]>[0];
 type Streamed = Awaited<ReturnType<Model["doStream"]>>;
 type Part = Streamed["stream"] extends ReadableStream<infer T> ? T : never;
@@ -226,7 +228,15 @@ function report(
       const input = response.usage.inputTokens.total ?? 0;
       const output = response.usage.outputTokens.total ?? 0;
       const tokens = { tokens: input + output, input_tokens: input, output_tokens: output };
-      if (!tokens.tokens) return;
+      if (!tokens.tokens) {
+        if (!warnedOfUsage && charges.some((each) => each instanceof Estimate)) {
+          warnedOfUsage = true;
+          warn(
+            "a model reported no usage, so a spending cap counts only its estimate. Make the model report usage, or give its calls a charge of your own",
+          );
+        }
+        return;
+      }
       const amount =
         units?.[charge.unit]?.(response) ?? (get(tokens, charge.unit) as number | undefined);
       if (amount !== undefined) call.spent({ ...charge, amount: Math.ceil(amount) });

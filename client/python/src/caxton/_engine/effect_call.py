@@ -2,10 +2,11 @@
 
 from collections.abc import Sequence
 from dataclasses import dataclass, field
+from functools import cache
 
 from caxton._log import log
 from caxton._protocol import Message, pb
-from caxton.charge import Charge, _message
+from caxton.charge import Charge, _Estimate, _message
 
 
 @dataclass
@@ -26,3 +27,17 @@ class EffectCall:
             log.warning(
                 "an effect reserved no '%s' of budget '%s', so none are charged", unit, budget
             )
+
+    def _check_reports(self) -> None:
+        if any(
+            isinstance(each, _Estimate) and each[:2] not in self._spent for each in self._reserved
+        ):
+            _warn_of_missing_usage()
+
+
+@cache
+def _warn_of_missing_usage() -> None:
+    log.warning(
+        "a model reported no usage, so a spending cap counts only its estimate. "
+        "Make the model report usage, or give its calls a charge of your own"
+    )

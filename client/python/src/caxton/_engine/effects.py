@@ -251,6 +251,7 @@ class Effect:
         except Exception as error:
             await self._raised(call, error, in_doubt=settled == _REPEATED)
         else:
+            call._check_reports()
             await self._done(call, value)
 
     async def _raised(self, call: EffectCall, error: Exception, in_doubt: bool) -> None:

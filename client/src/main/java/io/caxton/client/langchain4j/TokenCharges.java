@@ -49,8 +49,19 @@ final class TokenCharges {
         Optional.ofNullable(response.tokenUsage())
             .filter(usage -> !capped || !Objects.equals(usage.totalTokenCount(), 0))
             .map(COUNTS.get(unit))
-            .ifPresent(count -> effect.spent(charge.toBuilder().setAmount(count).build()));
+            .ifPresentOrElse(
+                count -> effect.spent(charge.toBuilder().setAmount(count).build()),
+                () -> warnIfEstimated(charge));
       }
+    }
+  }
+
+  private static void warnIfEstimated(Charge charge) {
+    if (charge.getEstimated()) {
+      RecordedTools.warnOnce(
+          TokenCharges.class,
+          "a model reported no usage, so a spending cap counts only its estimate. Make the model"
+              + " report usage, or give its calls a charge of your own");
     }
   }
 }
