@@ -42,6 +42,12 @@ public record SegmentView(
     return row >= 0 && !gone.has(row) ? section.at(row) : null;
   }
 
+  /** The size of the live row with this id, or 0. */
+  public int rowBytes(byte[] id, long hash) {
+    int row = section.find(id, hash);
+    return row >= 0 && !gone.has(row) ? section.keyAt(row).length() : 0;
+  }
+
   public Stream<RowBytes> rows() {
     return IntStream.range(0, section.rows()).filter(row -> !gone.has(row)).mapToObj(section::at);
   }

@@ -97,6 +97,10 @@ final class RunFamily {
 
   /** The entries of the children that the run waits for, from this index on. */
   Stream<RecordedEffect> awaitedChildren(String runId, int fromIndex) {
+    return waiting(runId, fromIndex).filter(entry -> entry.getKind() == EntryKind.ENTRY_KIND_CHILD);
+  }
+
+  Stream<RecordedEffect> waiting(String runId, int fromIndex) {
     byte[] prefix = HistoryKeys.waiting(runId).build();
     return histories
         .apply(runId)
@@ -105,8 +109,7 @@ final class RunFamily {
             prefix,
             HistoryKeys.waiting(runId).number(fromIndex).build(),
             IndexKey.after(prefix),
-            false)
-        .filter(entry -> entry.getKind() == EntryKind.ENTRY_KIND_CHILD);
+            false);
   }
 
   Ancestors ancestors(Task failed) {

@@ -327,7 +327,7 @@ public final class RunRepairs implements TaskFollower {
 
   private void resumeChildren(Fleet fleet, String runId, int fromIndex, List<String> forced) {
     RunFamily family = family(fleet, forced);
-    for (Iterator<RecordedEffect> entries = family.awaitedChildren(runId, fromIndex).iterator();
+    for (Iterator<RecordedEffect> entries = family.waiting(runId, fromIndex).iterator();
         entries.hasNext(); ) {
       RecordedEffect entry = entries.next();
       if (replica.work().isExhausted()) {
@@ -339,6 +339,9 @@ public final class RunRepairs implements TaskFollower {
                 runId,
                 entry.getIndex() + " " + String.join(" ", forced));
         return;
+      }
+      if (replica.work().read(entry).getKind() != EntryKind.ENTRY_KIND_CHILD) {
+        continue;
       }
       // A child that has been deleted meanwhile counts as cancelled.
       Task child =

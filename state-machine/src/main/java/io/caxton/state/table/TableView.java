@@ -109,9 +109,19 @@ public final class TableView<V extends MessageLite> extends AbstractMap<String, 
     return Optional.ofNullable(inMemory(id)).map(MemoryRow::bytes).or(() -> onDisk(id));
   }
 
-  /** The size of a row, which is not parsed for this; 0 if there is none. */
+  /** The size of a row, whose content is not read for this; 0 if there is none. */
   public int rowBytes(String id) {
-    return bytes(id).map(RowBytes::length).orElse(0);
+    MemoryRow<V> row = inMemory(id);
+    if (row != null) {
+      return row.length();
+    }
+    byte[] key = id.getBytes(StandardCharsets.UTF_8);
+    long hash = KeyFilter.hash(key);
+    return segments.stream()
+        .mapToInt(segment -> segment.rowBytes(key, hash))
+        .filter(size -> size > 0)
+        .findFirst()
+        .orElse(0);
   }
 
   private MemoryRow<V> inMemory(String id) {
