@@ -180,8 +180,9 @@ class TlsTest {
   private static long metric(TestNode node, String name) {
     URI metrics = URI.create("http://" + node.addresses().admin() + "/metrics");
     try (HttpClient http = HttpClient.newHttpClient()) {
-      return http.send(HttpRequest.newBuilder(metrics).build(), BodyHandlers.ofLines())
+      return http.send(HttpRequest.newBuilder(metrics).build(), BodyHandlers.ofString())
           .body()
+          .lines()
           .filter(line -> line.startsWith(name + " "))
           .mapToLong(line -> (long) Double.parseDouble(line.substring(name.length() + 1)))
           .findFirst()
