@@ -63,6 +63,37 @@
   </dependencies>
 
   <!-- The client's fake cluster exists only when tests are compiled. -->
+  <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <!-- "caxton init" writes these tested examples. -->
+      <resource>
+        <directory>../python/examples/starter</directory>
+        <targetPath>starter/python</targetPath>
+        <includes>
+          <include>*.py</include>
+        </includes>
+      </resource>
+      <resource>
+        <directory>../typescript/examples/starter</directory>
+        <targetPath>starter/typescript</targetPath>
+        <includes>
+          <include>*.mts</include>
+        </includes>
+      </resource>
+      <resource>
+        <directory>../../docs/examples/tutorial</directory>
+        <targetPath>starter/java</targetPath>
+        <includes>
+          <include>pom.xml</include>
+          <include>src/**/*.java</include>
+        </includes>
+      </resource>
+    </resources>
+  </build>
+
   <profiles>
     <profile>
       <id>with-tests</id>

@@ -1,8 +1,13 @@
 package example;
 
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
 /** Stand-ins for an order database and a bank. */
 final class Shop {
   record Order(String id, int cents) {}
+
+  static final Set<String> PAYMENTS = ConcurrentHashMap.newKeySet();
 
   static Order load(String id) {
     System.out.println("Loading order " + id);
@@ -11,7 +16,9 @@ final class Shop {
 
   /** A real bank uses the idempotency key to drop duplicates. */
   static String refund(Order order, String idempotencyKey) {
-    System.out.println("Paying " + order.cents() + " cents");
+    if (PAYMENTS.add(idempotencyKey)) {
+      System.out.println("Paying " + order.cents() + " cents");
+    }
     return "receipt-" + order.id();
   }
 }

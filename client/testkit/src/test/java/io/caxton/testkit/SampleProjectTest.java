@@ -74,7 +74,8 @@ class SampleProjectTest {
   @Test
   @Tag("long")
   void shouldRecoverTheTutorialAgentsAfterAKill() throws Exception {
-    Path project = test("tutorial", Map.of("SumAgentTest", 1, "RefundAgentTest", 1));
+    Path project =
+        test("tutorial", Map.of("SumAgentTest", 1, "RefundAgentTest", 1, "RefundCrashTest", 1));
     try (TestCluster caxton = TestCluster.start()) {
       CaxtonClient client = caxton.client();
       runAndKill(

@@ -67,6 +67,7 @@ import picocli.CommandLine.Model.CommandSpec;
 public final class Main {
   private static final List<Class<?>> FIRST =
       List.of(
+          InitCommand.class,
           DevCommand.class,
           ClusterCommand.class,
           QuotaCommand.class,
