@@ -46,7 +46,7 @@ prepare() {
 lint() {
   "$venv/bin/ruff" check --no-cache --config pyproject.toml . "$bench"
   "$venv/bin/ruff" format --no-cache --config pyproject.toml --check . "$bench"
-  "$venv/bin/mypy" --strict --cache-dir "$root/target/python/mypy" src examples benchmarks "$bench"/*.py
+  "$venv/bin/mypy" --strict --cache-dir "$root/target/python/mypy" src server examples benchmarks "$bench"/*.py
 }
 
 run_tests() {

@@ -1,5 +1,6 @@
 import { spawn } from "node:child_process";
 import { mkdtemp, readFile } from "node:fs/promises";
+import { createRequire } from "node:module";
 import type { Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -12,6 +13,15 @@ exec >&-; read _; kill $!; wait; rm -rf "$folder"`;
 export interface ServerProcess {
   adminAddress: string;
   stop: () => Promise<void>;
+}
+
+/** The command of the server's npm package, which only npm's scripts have on their PATH. */
+export function installedCommand(): string {
+  try {
+    return createRequire(import.meta.url).resolve("caxton-server/bin/caxton");
+  } catch {
+    return "caxton";
+  }
 }
 
 /** Runs `caxton dev --test-mode` on free ports. The server does not keep this process alive. */

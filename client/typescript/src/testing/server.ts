@@ -9,7 +9,7 @@ import { millis, type Duration } from "../time.js";
 import type { Worker } from "../worker.js";
 import { Check, type CheckOptions } from "./check.js";
 import { post } from "./http.js";
-import { startProcess } from "./process.js";
+import { installedCommand, startProcess } from "./process.js";
 
 export interface AdvanceOptions {
   /** Whether disconnected workers lose their tasks. */
@@ -51,7 +51,7 @@ export class TestServer {
   ) {}
 
   /** Runs a new server until `close` is called or this process ends. */
-  static async start(command = process.env.CAXTON_COMMAND || "caxton"): Promise<TestServer> {
+  static async start(command = process.env.CAXTON_COMMAND || installedCommand()): Promise<TestServer> {
     const { adminAddress, stop } = await startProcess(command);
     const server = await TestServer.attach(adminAddress);
     server.#cleanups.push(stop);

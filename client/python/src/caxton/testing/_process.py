@@ -6,6 +6,7 @@ import select
 import shutil
 import signal
 import subprocess
+import sysconfig
 import tempfile
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -21,7 +22,9 @@ _STOP_SECONDS = 40
 @contextmanager
 def run_server(command: str) -> Iterator[str]:
     """Starts a server on free ports and yields its admin address."""
-    program = shutil.which(os.path.expanduser(command))
+    # The server's wheel may be in a virtualenv that is not activated.
+    path = os.pathsep.join([sysconfig.get_path("scripts"), *os.get_exec_path()])
+    program = shutil.which(os.path.expanduser(command), path=path)
     if program is None:
         raise RuntimeError(
             f"Cannot start a test server, because the command {command!r} was not found. "

@@ -58,6 +58,7 @@ class InstalledTest {
     String deb = "caxton_" + version + "_" + Shell.run("dpkg", "--print-architecture") + ".deb";
     Shell.run("tar", "-xzf", packages + "/caxton-" + version + ".tar.gz", "-C", build.toString());
     Shell.run("dpkg-deb", "-x", packages + "/" + deb, build + "/debian");
+    Shell.run(tree + "/.ci/try-packages", packages.toString());
     // Any path into the build tree is broken from here on.
     Files.move(tree, build.resolve("moved"));
 
