@@ -1,6 +1,5 @@
 package io.caxton.testkit;
 
-
 import dev.langchain4j.agent.tool.Tool;
 import dev.langchain4j.invocation.InvocationParameters;
 import dev.langchain4j.service.AiServices;
