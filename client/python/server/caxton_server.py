@@ -6,5 +6,5 @@ from pathlib import Path
 
 
 def main() -> None:
-    launcher = Path(__file__).parent / "bin" / "caxton"
+    launcher = str(Path(__file__).parent / "bin" / "caxton")
     os.execv(launcher, [launcher, *sys.argv[1:]])
