@@ -51,7 +51,9 @@ export class TestServer {
   ) {}
 
   /** Runs a new server until `close` is called or this process ends. */
-  static async start(command = process.env.CAXTON_COMMAND || installedCommand()): Promise<TestServer> {
+  static async start(
+    command = process.env.CAXTON_COMMAND || installedCommand(),
+  ): Promise<TestServer> {
     const { adminAddress, stop } = await startProcess(command);
     const server = await TestServer.attach(adminAddress);
     server.#cleanups.push(stop);
