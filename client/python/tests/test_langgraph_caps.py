@@ -272,6 +272,17 @@ def test_a_response_without_usage_is_counted_by_its_text(app):
 
 
 @long
+def test_an_attachment_is_not_counted_as_text(app):
+    def node(state):
+        pdf = {"type": "file", "mime_type": "application/pdf", "base64": "JVBE" * 300_000}
+        ScriptedChat().invoke([{"role": "user", "content": [pdf]}, "[]"])
+
+    graph = serve(app, Cap("tokens", 10_000), node)
+    with app.worker():
+        assert 0 < spent(graph.submit_sync({"messages": []}))[0] < 200
+
+
+@long
 def test_a_node_can_give_up_waiting_for_the_cap(app):
     async def node(state):
         await model.ainvoke("[]")

@@ -2,6 +2,7 @@
 
 import asyncio
 import math
+import re
 import threading
 from collections.abc import AsyncIterator, Callable, Mapping
 from contextlib import asynccontextmanager
@@ -12,7 +13,7 @@ from uuid import UUID
 
 from langchain_core.callbacks import BaseCallbackHandler
 from langchain_core.messages import AIMessage
-from langchain_core.messages.utils import count_tokens_approximately
+from langchain_core.messages.utils import convert_to_messages, count_tokens_approximately
 from langchain_core.outputs import LLMResult
 from langchain_core.tracers.context import register_configure_hook
 
@@ -25,6 +26,9 @@ from caxton.charge import Charge, _estimates
 from caxton.langgraph._served.reservations import Caller, Reservation, settle_interrupted
 
 Units = Mapping[str, Callable[[AIMessage], int]]
+
+_ATTACHMENTS = ("file", "input_file", "document", "audio", "input_audio", "video", "media")
+_BASE64 = re.compile(r"[',][A-Za-z0-9+/]{1000}")
 
 # The names of each unit in a message's usage and in a provider's own output.
 _TOKENS = {
@@ -44,9 +48,24 @@ def _calling_context() -> Context:
 
 def _with_approximate_usage(request: list[Any], reply: AIMessage) -> AIMessage:
     _warn_of_missing_usage()
-    given, made = count_tokens_approximately(request), count_tokens_approximately([reply])
+    given, made = _count_tokens(request), _count_tokens([reply])
     usage = {"input_tokens": given, "output_tokens": made, "total_tokens": given + made}
     return reply.model_copy(update={"usage_metadata": usage})
+
+
+def _count_tokens(messages: list[Any]) -> int:
+    """Counts an attachment like an image, because its Base64 is no measure of its tokens."""
+
+    def counted(block: Any) -> Any:
+        may_be_binary = isinstance(block, dict) and block.get("type") in _ATTACHMENTS
+        return {"type": "image"} if may_be_binary and _BASE64.search(repr(block)) else block
+
+    return count_tokens_approximately(
+        message
+        if isinstance(message.content, str)
+        else message.model_copy(update={"content": list(map(counted, message.content))})
+        for message in convert_to_messages(messages)
+    )
 
 
 @cache
