@@ -4,12 +4,16 @@ import io.caxton.client.cli.GroupedHelp;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
@@ -26,6 +30,8 @@ final class CliPages {
   private static final Pattern MARKUP =
       Pattern.compile(
           "'(caxton [^']+)'|(?<![\\w-])(--[a-z][a-z0-9-]*|\\$[A-Z][A-Z0-9_]*)|[*<\\[\\\\~$]");
+
+  private static final String PLAIN_JSON = "Print JSON instead of text, for scripts.\n";
 
   private CliPages() {}
 
@@ -59,17 +65,49 @@ final class CliPages {
   private static Map<String, String> render() {
     List<CommandLine> commands = commands();
     Map<String, String> pages = new LinkedHashMap<>();
+    List<String> settings = settingRows();
     pages.put("README.md", index(commands));
     for (CommandLine command : commands) {
-      StringBuilder page = new StringBuilder();
-      withDescendants(command)
-          .forEach(one -> page.append(one.equals(command) ? "# " : "## ").append(section(one)));
-      pages.put(
-          command.getCommandName() + ".md",
-          page + "See also [all commands](README.md) and the [glossary](../glossary.md).");
+      pages.put(command.getCommandName() + ".md", page(command, settings));
     }
     pages.replaceAll((name, page) -> NOTICE + page.strip() + "\n");
     return pages;
+  }
+
+  /** The settings page describes the options that are server settings. */
+  private static List<String> settingRows() {
+    Map<String, CommandLine> commands = io.caxton.server.Main.commandLine().getSubcommands();
+    List<String> ofConfig = ownOptions(commands.get("config")).map(CliPages::row).toList();
+    return ownOptions(commands.get("server"))
+        .filter(option -> !option.longestName().equals("--config"))
+        .map(CliPages::row)
+        .filter(ofConfig::contains)
+        .toList();
+  }
+
+  private static String page(CommandLine command, List<String> settings) {
+    Set<String> seen = new HashSet<>();
+    Map<String, String> shared = new TreeMap<>();
+    for (OptionSpec option : withDescendants(command).flatMap(CliPages::ownOptions).toList()) {
+      if (!settings.contains(row(option)) && !seen.add(row(option))) {
+        shared.putIfAbsent(option.longestName(), row(option));
+      }
+    }
+    String sections =
+        withDescendants(command)
+            .map(one -> (one.equals(command) ? "# " : "## ") + section(one, shared, settings))
+            .collect(Collectors.joining());
+    return shared.isEmpty()
+        ? sections
+        : sections + "## Shared options\n\n" + String.join("", shared.values());
+  }
+
+  private static Stream<OptionSpec> ownOptions(CommandLine command) {
+    List<OptionSpec> connection = GroupedHelp.connectionOptions(command.getCommandSpec());
+    return command.getCommandSpec().options().stream()
+        .filter(option -> !option.usageHelp() && !option.versionHelp() && !option.hidden())
+        .filter(option -> !connection.contains(option) && !row(option).contains(PLAIN_JSON))
+        .sorted(Comparator.comparing(OptionSpec::longestName));
   }
 
   private static List<CommandLine> visible(Collection<CommandLine> commands) {
@@ -91,7 +129,8 @@ final class CliPages {
     # Command-line reference
 
     These pages contain the same text as `caxton COMMAND --help`. Commands also accept `-h` for help and `-V` or
-    `--version` for the version. See the [command-line conventions](../cli-conventions.md) for value formats and JSON
+    `--version` for the version, and `--json` prints JSON where the synopsis lists it. Options that several commands share are described
+    at the end of their page. See the [command-line conventions](../cli-conventions.md) for value formats and JSON
     output, and the [exit codes](../exit-codes.md) for scripting.
 
     %s## Connection options
@@ -101,50 +140,50 @@ final class CliPages {
     %s\
     """
         .formatted(
-            table("Command", commands.stream().map(one -> row(one, one.getCommandName() + ".md"))),
-            table("Option", connection.stream().map(CliPages::row)));
+            list(commands.stream().map(CliPages::summary)),
+            list(connection.stream().map(CliPages::row)));
   }
 
-  private static String section(CommandLine command) {
+  private static String section(
+      CommandLine command, Map<String, String> shared, List<String> settings) {
     CommandSpec spec = command.getCommandSpec();
     spec.usageMessage().autoWidth(false).width(100);
     Help help = command.getHelpFactory().create(spec, Help.defaultColorScheme(Help.Ansi.OFF));
-    List<OptionSpec> connection = GroupedHelp.connectionOptions(spec);
-    Stream<OptionSpec> own =
-        spec.options().stream()
-            .filter(
-                option ->
-                    !option.usageHelp() && !option.versionHelp() && !connection.contains(option))
-            .sorted(Comparator.comparing(OptionSpec::longestName));
+    List<String> rows =
+        Stream.concat(spec.positionalParameters().stream(), ownOptions(command))
+            .filter(argument -> !argument.hidden())
+            .map(CliPages::row)
+            .toList();
+    List<String> links = new ArrayList<>();
+    for (CommandLine one : visible(command.getSubcommands().values())) {
+      links.add(
+          "[%s](#%s)".formatted(one.getCommandName(), one.getCommandSpec().qualifiedName("-")));
+    }
+    if (rows.stream().anyMatch(shared::containsValue)) {
+      links.add("[shared options](#shared-options)");
+    }
+    if (rows.stream().anyMatch(settings::contains)) {
+      links.add("[server settings](../settings.md)");
+    }
     return spec.qualifiedName()
         + "\n\n"
         + paragraphs(spec.usageMessage().description())
-        + code(help.synopsis(0))
-        + table(
-            "Argument or option",
-            Stream.concat(spec.positionalParameters().stream(), own)
-                .filter(argument -> !argument.hidden())
-                .map(CliPages::row))
-        + (connection.isEmpty()
-            ? ""
-            : "This command also accepts the [connection"
-                + " options](README.md#connection-options).\n\n")
-        + table(
-            "Command",
-            visible(command.getSubcommands().values()).stream()
-                .map(one -> row(one, "#" + one.getCommandSpec().qualifiedName("-"))))
+        + code(help.synopsis(0).replaceAll("\\s+\\[-[hV]+]", ""))
+        + list(rows.stream().filter(row -> !shared.containsValue(row) && !settings.contains(row)))
+        + (links.isEmpty() ? "" : "See " + String.join(", ", links) + ".\n\n")
         + paragraphs(spec.usageMessage().footer());
   }
 
-  private static String table(String heading, Stream<String> rows) {
-    String body = String.join("", rows.toList());
-    return body.isEmpty() ? "" : "| " + heading + " | Description |\n|---|---|\n" + body + "\n";
+  private static String list(Stream<String> rows) {
+    String body = rows.collect(Collectors.joining());
+    return body.isEmpty() ? "" : body + "\n";
   }
 
-  private static String row(CommandLine command, String link) {
+  private static String summary(CommandLine command) {
     CommandSpec spec = command.getCommandSpec();
-    return cells(
-        "[" + spec.qualifiedName() + "](" + link + ")", spec.usageMessage().description()[0]);
+    return item(
+        "[%s](%s.md)".formatted(spec.qualifiedName(), spec.name()),
+        spec.usageMessage().description()[0]);
   }
 
   private static String row(ArgSpec argument) {
@@ -153,14 +192,11 @@ final class CliPages {
       String value = option.arity().min() == 0 ? "[=" + name + "]" : "=" + name;
       name = String.join(", ", option.names()) + (option.arity().max() == 0 ? "" : value);
     }
-    return cells("`" + name + "`", argument.description());
+    return item("`" + name + "`", argument.description());
   }
 
-  private static String cells(String name, String... description) {
-    return "| %s | %s |\n"
-        .formatted(
-            name.replace("|", "\\|"),
-            prose(String.join(" ", lines(description))).replace("|", "\\|"));
+  private static String item(String name, String... description) {
+    return "- " + name + ": " + prose(String.join(" ", lines(description))) + "\n";
   }
 
   /** Help indents examples and aligned lists, so those lines become code blocks. */
