@@ -8,7 +8,7 @@ server_summary="The Caxton server and command, with a Java runtime"
 # Copies the installation $1 to $2 without the JVM's caches, which would double its size. Neither format has links.
 copy_server() {
   mkdir -p "$2"
-  cp -RL "$1"/{bin,lib,tools,java,NOTICE} "$2/"
+  cp -RL "$1"/{bin,lib,tools,java,docs,README.md,NOTICE} "$2/"
   rm -f "$2"/java/lib/server/*.jsa
 }
 

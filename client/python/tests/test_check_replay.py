@@ -224,11 +224,11 @@ def test_bad_input_is_explained(record):
 
 
 def test_the_guide_replays_an_export_of_the_cli(caxton_server, tmp_path, monkeypatch):
-    guide, blocks = {}, code_blocks("docs/python/testing.md")
-    exec(blocks[0] + blocks[2], guide)
+    guide, blocks = {}, code_blocks("docs/how-to/deploy-new-code.md")
+    exec(blocks[0], guide)
     with caxton_server.serve(guide["app"]):
         until_suspended(caxton_server, guide["trial"].submit_sync("team", id="trial-A7"))
     monkeypatch.chdir(tmp_path)
     command = [os.environ["CAXTON_COMMAND"], "run", "export", "trial-A7"]
     (tmp_path / "trial-A7.json").write_bytes(subprocess.check_output(command))
-    guide["test_waiting_trials_survive_the_deployment"]()
+    exec(blocks[1], guide)

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-DOCS = Path(__file__).resolve().parents[3] / "docs/python"
+DOCS = Path(__file__).resolve().parents[3] / "docs/frameworks"
 
 
 @pytest.mark.parametrize("page", ["langgraph", "pydantic-ai", "openai-agents"])

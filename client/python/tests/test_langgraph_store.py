@@ -127,7 +127,7 @@ def test_a_node_cannot_write_after_its_run_has_ended(app, caxton_server):
 
 
 def test_the_guide_prints_what_its_comments_say(caxton_server, capsys):
-    guide = Path(__file__).resolve().parents[3] / "docs/python/langgraph-storage.md"
+    guide = Path(__file__).resolve().parents[3] / "docs/frameworks/langgraph-storage.md"
     program = "".join(re.findall(r"```python\n(.*?)```", guide.read_text(), re.S))
     exec(program, {"__name__": __name__})
     printed = capsys.readouterr().out.splitlines()

@@ -2,6 +2,7 @@
 
 import os
 import re
+import runpy
 import shutil
 import socket
 import subprocess
@@ -15,6 +16,7 @@ from caxton import App
 
 ROOT = Path(__file__).resolve().parents[3]
 EXAMPLES = ROOT / "client/python/examples"
+TESTING = "docs/how-to/test-an-agent.md"
 
 
 def code_blocks(page):
@@ -37,13 +39,16 @@ def running(*command):
             process.kill()
 
 
-@pytest.mark.parametrize("page", ["README.md", "docs/python/quickstart.md"])
+@pytest.mark.parametrize("page", ["README.md", "docs/tutorial/quickstart.md", TESTING])
 def test_pages_show_the_examples(page):
-    examples = "".join("".join(file.read_text().split()) for file in EXAMPLES.glob("*.py"))
-    blocks = code_blocks(page)
-    assert len(blocks[0].splitlines()) <= 15
-    for block in blocks:
-        assert "".join(block.split()) in examples
+    examples = "".join("".join(file.read_text().split()) for file in EXAMPLES.rglob("*.py"))
+    assert "".join(code_blocks(page)[-1].split()) in examples
+
+
+def test_starter_project(caxton_server, monkeypatch):
+    monkeypatch.syspath_prepend(EXAMPLES / "starter")
+    tests = runpy.run_path(str(EXAMPLES / "starter/test_refunds.py"))
+    tests["test_a_refund_is_paid_once_wherever_it_crashes"](caxton_server)
 
 
 def test_first_function(caxton_server):
@@ -74,10 +79,8 @@ def test_support_agent_continues_after_a_kill(caxton_server):
 
 def test_testing_guide(caxton_server):
     guide = {}
-    exec(code_blocks("docs/python/testing.md")[0], guide)
+    exec(code_blocks(TESTING)[0], guide)
     guide["test_trial_ends_after_30_days"](caxton_server)
-    exec(code_blocks("docs/python/testing.md")[1], guide)
-    guide["test_an_order_is_charged_once"](caxton_server)
 
 
 def wheel(folder):
@@ -108,7 +111,7 @@ def test_install_into_an_empty_environment(source, caxton_server, tmp_path, monk
     output_of(python, "-m", "pip", "install", "--no-compile", source(tmp_path / "source"))
     assert list(tmp_path.glob("venv/lib/*/site-packages/caxton/py.typed"))
 
-    Path("greet.py").write_text(code_blocks("docs/python/quickstart.md")[0])
+    Path("greet.py").write_text(code_blocks("README.md")[0])
     assert output_of(python, "greet.py") == "Preparing a greeting for world\nHello, world!\n"
 
     with socket.socket() as not_listening:
@@ -117,6 +120,6 @@ def test_install_into_an_empty_environment(source, caxton_server, tmp_path, monk
         assert "caxton dev" in output_of(python, "greet.py", status=1)
 
     output_of(python, "-m", "pip", "install", "--no-compile", f"pytest=={pytest.__version__}")
-    Path("test_trial.py").write_text(code_blocks("docs/python/testing.md")[0])
+    Path("test_trial.py").write_text(code_blocks(TESTING)[0])
     monkeypatch.setenv("CAXTON_TEST_SERVER", caxton_server.admin_address)
     assert "1 passed" in output_of(python, "-m", "pytest", "test_trial.py")

@@ -126,7 +126,9 @@ def test_a_pool_thread_has_the_trace_and_the_id_of_each_run(app, spans):
 @pytest.mark.long
 @pytest.mark.parametrize("adapter", ["pydantic-ai", "openai-agents"])
 def test_an_adapters_calls_are_traced_once(caxton_server, spans, adapter):
-    code = example(f"python/{adapter}.md", "python").replace("worker()", "worker(cached_runs=0)")
+    code = example(f"frameworks/{adapter}.md", "python").replace(
+        "worker()", "worker(cached_runs=0)"
+    )
     with span("caller"):
         exec(code, {"__name__": __name__})
     edges = tree(spans())
@@ -137,7 +139,9 @@ def test_an_adapters_calls_are_traced_once(caxton_server, spans, adapter):
 @pytest.mark.long
 def test_an_effect_in_a_graphs_tool_is_traced(caxton_server, spans):
     pays = 'return current_run().sync.effect("pay", lambda call: "Paid.")'
-    code = example("python/langgraph.md", "python").replace('return f"Paid {cents} cents."', pays)
+    code = example("frameworks/langgraph.md", "python").replace(
+        'return f"Paid {cents} cents."', pays
+    )
     with span("caller"):
         exec(code, {"__name__": __name__, "current_run": current_run})
     assert sum(edge.startswith("caller > effect") for edge in tree(spans())) == 1

@@ -10,7 +10,7 @@ import { testServer, type TestServer } from "caxton-sdk/testing";
 const read = (path: string) => readFileSync(path, "utf8");
 
 function startExample(t: TestContext, server: TestServer, name: string, ...args: string[]) {
-  const env = { ...process.env, ...server.env };
+  const env = { ...process.env, ...server.env, NODE_TEST_CONTEXT: undefined };
   const running = promisify(execFile)(process.execPath, [`build/examples/${name}.mjs`, ...args], {
     env,
   });
@@ -18,14 +18,10 @@ function startExample(t: TestContext, server: TestServer, name: string, ...args:
   return running;
 }
 
-test("the first durable function has at most 15 lines and runs its step once", async (t) => {
-  assert.ok(read("examples/greet.mts").trimEnd().split("\n").length <= 15);
+test("the starter project runs and passes its test", async (t) => {
   const server = await testServer(t);
-  const first = startExample(t, server, "greet");
-  await Promise.race([first, new Promise((resolve) => first.child.stdout?.once("data", resolve))]);
-  await server.advance("5s");
-  assert.equal((await first).stdout, "Preparing a greeting for world\nHello, world!\n");
-  assert.equal((await startExample(t, server, "greet")).stdout, "Hello, world!\n");
+  assert.match((await startExample(t, server, "starter/demo")).stdout, /Refunded 900 cents/);
+  assert.match((await startExample(t, server, "starter/refunds.test")).stdout, /pass 1/);
 });
 
 test("the support agent survives kill -9 without repeating a model call", async (t) => {
@@ -49,15 +45,14 @@ test("the support agent survives kill -9 without repeating a model call", async 
 
 test("the guides show only code that tests run", () => {
   const pages = {
-    quickstart: ["examples/greet.mts", "examples/support-agent.mts"],
-    testing: ["test/test-server.test.ts"],
-    "keyed-agents": ["test/keyed-agents.test.ts"],
-    "documents-and-schedules": ["test/documents.test.ts", "test/schedules.test.ts"],
+    "../README": ["examples/starter/refunds.mts"],
+    "tutorial/quickstart": ["examples/starter/refunds.mts"],
+    "how-to/test-an-agent": ["test/test-server.test.ts", "examples/starter/refunds.test.mts"],
   };
   const compact = (code: string) => code.replace(/^import .*|\s/gm, "");
   for (const [page, files] of Object.entries(pages)) {
     const tested = compact(files.map(read).join(""));
-    const blocks = read(`../../docs/typescript/${page}.md`).match(/(?<=```ts\n).*?(?=```)/gs);
+    const blocks = read(`../../docs/${page}.md`).match(/(?<=```ts\n).*?(?=```)/gs);
     assert.ok(blocks);
     for (const block of blocks) assert.ok(tested.includes(compact(block)), `${page}.md:\n${block}`);
   }

@@ -19,7 +19,7 @@ test("the guide's example logs the run id and exports the step", async (t) => {
 
 test("the AI SDK adapter's calls are traced once", async (t) => {
   const setUp = example("how-to/trace-runs.md").split("const app")[0]!.replace("App, ", "");
-  const agent = example("typescript/vercel-ai.md")
+  const agent = example("frameworks/vercel-ai.md")
     .replace("start()", "start({ cachedRuns: 0 })")
     .replace(/complaint.submit.*\)/, 'trace.getTracer("t").startActiveSpan("caller", () => $&)');
   const spans = await output(t, `${setUp}${agent}await provider.shutdown();`);

@@ -1,1 +1,1 @@
-"""A web chat whose replies survive crashes. See docs/python/web-chat.md."""
+"""A web chat whose replies survive crashes. See docs/how-to/web-chat.md."""

@@ -1,4 +1,4 @@
-"""The variables of docs/reference/environment.md.
+"""The variables of docs/reference/clients.md.
 
 Each is checked only when it is needed, so an explicit value also overrides an invalid variable.
 """

@@ -209,12 +209,12 @@ def example(page, language):
 
 @pytest.mark.parametrize("page", ["langgraph", "pydantic-ai", "openai-agents"])
 def test_adapters(page):
-    code = re.sub(CONTENT, MARKER, example(f"python/{page}.md", "python"))
+    code = re.sub(CONTENT, MARKER, example(f"frameworks/{page}.md", "python"))
     assert MARKER in subprocess.check_output([sys.executable, "-c", code], text=True)
 
 
 def test_the_vercel_adapter():
-    code = re.sub(CONTENT, MARKER, example("typescript/vercel-ai.md", "ts"))
+    code = re.sub(CONTENT, MARKER, example("frameworks/vercel-ai.md", "ts"))
     assert MARKER in code
     subprocess.run(
         node("--input-type=module", "-e", code), cwd=ROOT / "client/typescript", check=True

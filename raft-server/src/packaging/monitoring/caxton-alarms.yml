@@ -320,7 +320,7 @@ groups:
           action: >-
             The work that they should undo is still in effect. Find them with 'caxton saga list', then retry
             each compensation or undo the work manually.
-          manual: docs/how-to/sagas.md
+          manual: docs/advanced/sagas.md
 
       - alert: CaxtonAnswerOverdue
         expr: max by (job, fleet) (caxton_answer_owed_seconds_max) > 86400

@@ -1,42 +1,40 @@
 package example;
 
-import com.google.protobuf.ByteString;
 import io.caxton.client.CaxtonClient;
-import io.caxton.client.agent.Agent;
 import io.caxton.client.agent.EffectPolicy;
-import io.caxton.client.agent.TaskContext;
+import io.caxton.client.durable.DurableRun;
+import io.caxton.client.durable.Worker;
+import io.caxton.client.durable.Workflow;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
-/** Calls a simulated payment service whose first response is lost. */
+/** Makes a payment whose response is lost, and looks up its result. */
 public final class PaymentAgent {
-  static ByteString handle(TaskContext task) {
-    EffectPolicy policy =
-        EffectPolicy.REPEAT.tries(3, Duration.ofMillis(200)).timeout(Duration.ofSeconds(10));
-    return task.recorded()
-        .effect(
-            "pay",
-            policy,
-            call -> {
-              System.out.println("Try " + call.number() + " with key " + call.idempotencyKey());
-              if (call.number() == 1) {
-                throw new SocketTimeoutException("simulated lost response");
-              }
-              return ByteString.copyFromUtf8("paid");
-            });
+  static final Workflow<Integer, String> PAY = Workflow.of("pay", Integer.class, String.class);
+  static final Map<String, String> RECEIPTS = new ConcurrentHashMap<>();
+
+  static String charge(String key, int cents) throws SocketTimeoutException {
+    RECEIPTS.put(key, "paid " + cents);
+    throw new SocketTimeoutException("The response was lost.");
   }
 
-  static Agent start(CaxtonClient client) {
-    return Agent.builder(client)
-        .id("payer")
-        .queues("payments")
-        .handler(PaymentAgent::handle)
-        .start();
+  static String pay(DurableRun run, int cents) {
+    EffectPolicy policy =
+        run.askOtherSide(
+                String.class, call -> Optional.ofNullable(RECEIPTS.get(call.idempotencyKey())))
+            .tries(3, Duration.ofMillis(500))
+            .timeout(Duration.ofSeconds(10));
+    return run.effect("charge", String.class, policy, call -> charge(call.idempotencyKey(), cents));
+  }
+
+  static Worker start(CaxtonClient client) {
+    return Worker.builder(client).declareOptions().handle(PAY, PaymentAgent::pay).start();
   }
 
   public static void main(String[] addresses) {
-    try (CaxtonClient client = CaxtonClient.builder().addresses(addresses).build()) {
-      start(client).awaitStopped();
-    }
+    start(CaxtonClient.builder().addresses(addresses).build());
   }
 }

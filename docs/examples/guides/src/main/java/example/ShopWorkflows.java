@@ -1,10 +1,8 @@
 package example;
 
 import io.caxton.client.CaxtonClient;
-import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.durable.DurableRun;
 import io.caxton.client.durable.Pending;
-import io.caxton.client.durable.StepPolicy;
 import io.caxton.client.durable.Worker;
 import io.caxton.client.durable.Workflow;
 import java.time.Duration;
@@ -22,12 +20,8 @@ public final class ShopWorkflows {
       Workflow.of("checkout", Order.class, String.class);
 
   static String checkout(DurableRun run, Order order) {
-    StepPolicy lookUp = StepPolicy.DEFAULT.timeout(Duration.ofSeconds(10));
-    int cents = run.step("price", Integer.class, lookUp, () -> 450 * order.items().size());
-
-    EffectPolicy payment = EffectPolicy.REPEAT.tries(3, Duration.ofSeconds(1));
-    return run.effect(
-        "charge", String.class, payment, call -> charge(cents, call.idempotencyKey()));
+    int cents = run.step("price", Integer.class, () -> 450 * order.items().size());
+    return run.effect("charge", String.class, call -> charge(cents, call.idempotencyKey()));
   }
 
   record Parcel(boolean intact) {}

@@ -1,32 +1,42 @@
 package example;
 
+import static example.ReleaseAgent.DEPLOY;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.caxton.client.CaxtonClient;
+import io.caxton.client.DocumentBatch;
+import io.caxton.client.Documents;
+import io.caxton.client.durable.RunHandle;
+import io.caxton.client.durable.Worker;
+import io.caxton.client.durable.Workflow;
 import io.caxton.client.run.Budgets;
 import io.caxton.client.store.ObjectStore;
-import io.caxton.v1.ReadPartsRequest;
+import io.caxton.v1.Schedule;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class TaskAgentsTest extends ExampleTestBase {
   @Test
-  void shouldRepeatAPaymentWhoseResponseWasLost() {
+  void shouldLookUpAPaymentWhoseResponseWasLost() {
     closing(PaymentAgent.start(client));
-    assertThat(result(submit(task("payments", "950")))).isEqualTo("paid");
+    assertThat(PaymentAgent.PAY.submit(client, 950).result()).isEqualTo("paid 950");
   }
 
   @Test
-  void shouldRejectAReleaseThatIsNotApprovedInTime() {
+  void shouldRejectAReleaseThatIsNotApprovedInTime() throws Exception {
     closing(ReleaseAgent.start(client));
-    String id = submit(task("releases", "v7"));
-    assertThat(openQuestion().getDebtor()).isEqualTo("on-call");
-    caxton.advance(Duration.ofDays(2));
-    assertThat(openQuestion().getDebtor()).isEqualTo("team-lead");
-    caxton.advance(Duration.ofDays(2));
-    assertThat(result(id)).isEqualTo("rejected");
+    RunHandle<String> handle = DEPLOY.submit(client, "v7");
+    handle.awaitQuestion("approval", Duration.ofMinutes(1)).answer("yes");
+    assertThat(handle.result()).isEqualTo("approved");
+
+    RunHandle<String> unanswered = DEPLOY.submit(client, "v8");
+    caxton.advance(Duration.ofDays(4));
+    assertThat(unanswered.result()).isEqualTo("rejected");
   }
 
   @Test
@@ -40,25 +50,48 @@ class TaskAgentsTest extends ExampleTestBase {
   void shouldChargeOnlyTheReportedUsage() {
     closing(MeteredAgent.start(client));
     client.budgets().put(Budgets.charge("acme", "tokens", 10_000), Duration.ZERO).join();
-    result(submit(task("summaries", "text")));
+    MeteredAgent.SUMMARIZE.submit(client, "text").result();
     assertThat(budget().getSpent()).isEqualTo(1_200);
   }
 
   @Test
-  void shouldRememberEarlierNotes() {
-    closing(NotesAgent.start(client));
-    result(submit(task("notes", "tea").setId("001")));
+  void shouldChangeDocumentsTogether() {
+    Documents documents = client.documents();
+    long revision = documents.put("users/7/plan", "free").join();
+    DocumentBatch batch =
+        new DocumentBatch()
+            .put("users/7/plan", "pro")
+            .put("users/7/offer", "welcome", Duration.ofDays(7));
+    documents.write(batch.ifRevision("users/7/plan", revision)).join();
+    List<String> values = documents.scan("users/7/").map(d -> d.getValue().toStringUtf8()).toList();
+    assertThat(values).containsExactly("welcome", "pro");
+  }
 
-    assertThat(result(submit(task("notes", "milk").setId("002")))).isEqualTo("milk, tea");
+  @Test
+  void shouldStreamAndCallToolsInParallel() {
+    closing(SupportAgent.start(client));
+    RunHandle<String> handle = SupportAgent.SUPPORT.submit(client, "A7 and B2 arrived broken.");
+    assertThat(StreamingAgent.read(handle)).isEqualTo("One moment. Done.");
+    assertThat(handle.history().toString()).contains("turn-0/refund-0", "turn-0/refund-1");
+  }
+
+  @Test
+  void shouldRunAFunctionOnASchedule() {
+    Workflow<String, String> report = Workflow.of("report", String.class, String.class);
+    closing(Worker.builder(client).handle(report, (run, topic) -> "a report on " + topic).start());
+    Schedule.Builder nightly = Schedule.newBuilder().setId("nightly");
+    nightly.getSpecBuilder().getCronBuilder().setExpression("30 2 * * *").setZone("Europe/Berlin");
+    nightly.getTaskBuilder().setQueue("report").setPayload(ByteString.copyFromUtf8("\"sales\""));
+    client.schedules().put(nightly.build(), OptionalLong.empty()).join();
+    String result = report.handle(client, client.schedules().trigger("nightly").join()).result();
+    assertThat(result).isEqualTo("a report on sales");
   }
 
   @Test
   void shouldStreamItsResult() {
     closing(StreamingAgent.start(client));
-    String id = submit(task("stories", ""));
-    ReadPartsRequest request = ReadPartsRequest.newBuilder().setTaskId(id).build();
-    client.runs().follow(request, part -> calls.add(part.getBody().toStringUtf8())).join();
-    assertThat(String.join("", calls)).isEqualTo("Once upon a time.\n").isEqualTo(result(id));
+    assertThat(StreamingAgent.read(StreamingAgent.STORY.submit(client, null)))
+        .isEqualTo("Once upon a time");
   }
 
   @Test
@@ -66,7 +99,7 @@ class TaskAgentsTest extends ExampleTestBase {
     CaxtonClient storing =
         closing(caxton.newClient().store(ObjectStore.folder(objects), 65_536).build());
     closing(FileSizeAgent.start(storing));
-    storing.tasks().submit(task("files", "x".repeat(5_000_000)).setId("big").build()).join();
-    assertThat(result("big")).isEqualTo("5000000 bytes");
+    assertThat(FileSizeAgent.LENGTH.submit(storing, "x".repeat(5_000_000)).result())
+        .isEqualTo(5_000_000);
   }
 }

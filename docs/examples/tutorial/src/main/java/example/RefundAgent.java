@@ -5,7 +5,6 @@ import io.caxton.client.CaxtonClient;
 import io.caxton.client.durable.DurableRun;
 import io.caxton.client.durable.Worker;
 import io.caxton.client.durable.Workflow;
-import java.time.Duration;
 
 public final class RefundAgent {
   record Refund(String order) {}
@@ -20,7 +19,6 @@ public final class RefundAgent {
     if (!run.approve("approve", "Refund this order?", order)) {
       return "declined";
     }
-    run.sleep("cool-off", Duration.ofSeconds(10));
 
     // If a crash interrupts the payment, it is retried with the same idempotency key.
     return run.effect("pay", String.class, call -> Shop.refund(order, call.idempotencyKey()));
@@ -28,7 +26,7 @@ public final class RefundAgent {
 
   public static void main(String[] addresses) {
     CaxtonClient client = CaxtonClient.builder().addresses(addresses).build();
-    Worker.builder(client).handle(REFUND, RefundAgent::refund).start();
+    Worker.builder(client).declareOptions().handle(REFUND, RefundAgent::refund).start();
     System.out.println("Process " + ProcessHandle.current().pid() + " is ready");
   }
 }

@@ -43,10 +43,10 @@ class GuideExamplesTest {
         "how-to/manage-queues.md",
         "how-to/ordering-and-rate-limits.md",
         "how-to/retries-and-timeouts.md",
-        "how-to/routing-messages.md",
-        "how-to/run-a-program.md",
+        "advanced/routing-messages.md",
+        "advanced/run-a-program.md",
         "how-to/schedules.md",
-        "how-to/shared-values.md",
+        "advanced/shared-values.md",
         "reference/http.md"
       })
   void shouldPrintWhatThePageShows(String page) throws IOException, InterruptedException {

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands in docs/how-to/sagas.md, and resolves a held compensation. */
+/** Runs the commands in docs/advanced/sagas.md, and resolves a held compensation. */
 @Tag("api")
 @Tag("slow")
 class SagaExampleTest {
@@ -64,7 +64,7 @@ class SagaExampleTest {
 
   @Test
   void shouldDoWhatTheDocumentShows(@TempDir Path classes) throws Exception {
-    String document = Files.readString(HOME.resolve("docs/how-to/sagas.md"));
+    String document = Files.readString(HOME.resolve("docs/advanced/sagas.md"));
     List<String> shown =
         document
             .split("<!-- example: (begin|end) -->")[1]

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Runs the example of docs/how-to/other-languages.md against real servers. */
+/** Runs the example of docs/advanced/other-languages.md against real servers. */
 @Tag("api")
 @Tag("long")
 class WalkthroughTest {

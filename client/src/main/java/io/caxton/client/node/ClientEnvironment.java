@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The variables of docs/reference/environment.md. Each is checked only when it is needed, so that
- * an explicit value also overrides an invalid variable.
+ * The variables of docs/reference/clients.md. Each is checked only when it is needed, so that an
+ * explicit value also overrides an invalid variable.
  */
 public final class ClientEnvironment {
   private static final List<String> TLS_VARIABLES =

@@ -64,7 +64,7 @@ class SampleProjectTest {
             "StatefulAgentsTest",
             4,
             "TaskAgentsTest",
-            7,
+            9,
             "RefundDeskTest",
             2,
             "ShopWorkflowsTest",
@@ -73,32 +73,10 @@ class SampleProjectTest {
 
   @Test
   @Tag("long")
-  void shouldRecoverTheTutorialAgentsAfterAKill() throws Exception {
-    Path project =
-        test("tutorial", Map.of("SumAgentTest", 1, "RefundAgentTest", 1, "RefundCrashTest", 1));
+  void shouldRecoverTheTutorialAgentAfterAKill() throws Exception {
+    Path project = test("tutorial", Map.of("RefundCrashTest", 1));
     try (TestCluster caxton = TestCluster.start()) {
       CaxtonClient client = caxton.client();
-      runAndKill(
-          project, "SumAgent", caxton, () -> expect(client, submit(client, "numbers", "5"), "5"));
-      runAndKill(
-          project, "SumAgent", caxton, () -> expect(client, submit(client, "numbers", "7"), "12"));
-
-      String ticket = submit(client, "tickets", "{\"text\":\"it is late\"}");
-      String before =
-          runAndKill(
-              project,
-              "ReplyAgent",
-              caxton,
-              () -> RunTestBase.soon().until(() -> !questions(client).isEmpty()));
-      client.questions().answer(questions(client).getFirst().getId(), "yes", "support").join();
-      String after =
-          runAndKill(project, "ReplyAgent", caxton, () -> expect(client, ticket, "\"sent\""));
-
-      assertThat(before).containsOnlyOnce("Calling the model").doesNotContain("Sending");
-      assertThat(after)
-          .containsOnlyOnce("Sending: We are sorry that it is late.")
-          .doesNotContain("Calling the model");
-
       String refund = submit(client, "refund", "{\"order\":\"A7\"}");
       runAndKill(
           project,

@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -38,7 +39,8 @@ final class InitCommand implements Callable<Integer> {
     }
   }
 
-  private record Project(List<String> files, String test, String worker, String input) {}
+  private record Project(
+      List<String> files, List<String> demo, String test, String worker, String input) {}
 
   @Parameters(
       index = "0",
@@ -96,13 +98,15 @@ final class InitCommand implements Callable<Integer> {
     return switch (language) {
       case PYTHON ->
           new Project(
-              List.of("refunds.py", "test_refunds.py"),
+              List.of("refunds.py", "demo.py", "test_refunds.py"),
+              List.of("python demo.py"),
               "pytest test_refunds.py",
               "python refunds.py",
               "\"A7\"");
       case TYPESCRIPT ->
           new Project(
-              List.of("refunds.mts", "worker.mts", "refunds.test.mts"),
+              List.of("refunds.mts", "worker.mts", "demo.mts", "refunds.test.mts"),
+              List.of("npx tsx demo.mts"),
               "npx tsx --test refunds.test.mts",
               "npx tsx worker.mts",
               "\"A7\"");
@@ -113,6 +117,7 @@ final class InitCommand implements Callable<Integer> {
                   "src/main/java/example/RefundAgent.java",
                   "src/main/java/example/Shop.java",
                   "src/test/java/example/RefundCrashTest.java"),
+              List.of(),
               "mvn test",
               "java -cp 'target/classes:target/dependency/*' example.RefundAgent 127.0.0.1:7001",
               "{\"order\":\"A7\"}");
@@ -120,22 +125,28 @@ final class InitCommand implements Callable<Integer> {
   }
 
   private String nextSteps(Project project) {
+    List<String> commands = new ArrayList<>(project.demo());
+    commands.add(project.test());
     return """
     Wrote %s in %s.
 
-    With the SDK installed (see docs/how-to/install.md), run the crash test there:
+    With the SDK installed, try the agent and run its crash test there:
       %s
     To run the agent, start each of these in its own terminal:
       caxton dev
       %s
     Then request a refund, and approve it in the web console:
-      caxton task submit '%s' --queue refund\
+      caxton task submit '%s' --queue refund
+
+    The quickstart explains each step: %s\
     """
         .formatted(
             String.join(", ", project.files()),
             dir.toAbsolutePath().normalize(),
-            project.test(),
+            String.join("\n  ", commands),
             project.worker(),
-            project.input());
+            project.input(),
+            Path.of(
+                System.getenv().getOrDefault("CAXTON_HOME", ""), "docs/tutorial/quickstart.md"));
   }
 }
