@@ -168,13 +168,12 @@ final class RunningTasks {
     return 2 * open < places();
   }
 
-  private boolean hold(RunningTask run) {
+  /** Atomic, or the stream could offer the slot of a grant that a renewal is just delivering. */
+  private synchronized boolean hold(RunningTask run) {
     if (!holdGrant(run)) {
       return false;
     }
-    synchronized (this) {
-      open++;
-    }
+    open++;
     return true;
   }
 
