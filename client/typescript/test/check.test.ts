@@ -46,6 +46,25 @@ test("a check names the interruption and the operation", async (t) => {
   await assert.rejects(server.check(stuck, undefined, { timeout: "1s" }), /did not finish/);
 });
 
+let down = true;
+const pausing = app.task("pausing", { pauseOnFailure: true }, async (run) => {
+  await run.effect("pay", (call) => (down ? assert.fail("the bank is down") : call.idempotencyKey));
+  await run.step("after", () => 1);
+});
+
+test("a paused run fails its check unless drive resumes it", async (t) => {
+  const server = await testServer(t);
+  await assert.rejects(server.check(pausing), /'pausing' paused on a failure.*bank is down/);
+  await server.check(pausing, undefined, {
+    setup: () => (down = true),
+    async drive(handle) {
+      while (!(await handle.paused()));
+      down = false;
+      await handle.resume();
+    },
+  });
+});
+
 let failures = 0;
 const order = app.task("order", { attempts: 1 }, async (run) => {
   await run.step("flaky", () => assert(failures++), { backoff: "4s" });

@@ -14,6 +14,7 @@ import { type Interruption, INTERRUPTIONS, Trial } from "./trial.js";
 
 const STATES = "agents/";
 const LOOK_MILLIS = 10;
+const PAUSE_LOOK_MILLIS = 500;
 // How long `drive` has for a signal or an answer before time is skipped. `question()` polls.
 const DRIVE_MILLIS = 2000;
 const REPEATED_STEP =
@@ -90,8 +91,10 @@ export class Check<Out> {
     try {
       const finished = await Latch.of(work).wait(timeout, trial.diverged);
       if (trial.diverged.value) throw trial.diverged.value;
-      if (!finished)
+      if (!finished) {
+        await this.#rejectPaused(trial);
         throw new Error(`the run did not finish within ${timeout} ms. ${explain(trial)}`);
+      }
       await work;
     } catch (cause) {
       const twice = trial.lost?.repeated ? `'${trial.lost.key}' was called twice, and ` : "";
@@ -145,7 +148,12 @@ export class Check<Out> {
       invocations()
         .map(({ grant }) => grant.fence)
         .join();
+    let nextPauseLook = now() + PAUSE_LOOK_MILLIS;
     for (let last, since = 0; !(await ended.wait(LOOK_MILLIS, over)) && !over.done;) {
+      if (driven.done && now() > nextPauseLook) {
+        nextPauseLook = now() + PAUSE_LOOK_MILLIS;
+        await this.#rejectPaused(trial);
+      }
       const resting = state();
       if (await this.#answer(trial)) continue;
       if (resting === false || resting !== last) {
@@ -160,6 +168,16 @@ export class Check<Out> {
       if (state() === resting && !ended.done)
         await this.advance(millisToSkip(invocations(), wallMillis));
     }
+  }
+
+  /** Nobody will resume a run or child that has paused instead of failing. */
+  async #rejectPaused(trial: Trial): Promise<void> {
+    const { tasks } = await this.client.transport.call("ListTasks", {
+      filter: { pausedOnly: true },
+    });
+    for (const { id, queue, failures } of tasks)
+      if (trial.tasks.has(id) && failures.length)
+        throw new Error(`'${queue}' paused on a failure: ${failures.at(-1)?.message}`);
   }
 
   async #answer({ lost, tasks }: Trial): Promise<boolean> {

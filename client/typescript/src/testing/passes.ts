@@ -12,6 +12,8 @@ export class Passes {
   readonly #unordered = new Set<string>();
   #remaining = new Set<string>();
   #result?: string;
+  /** Whether the last pass has failed or paused its run. */
+  failed = false;
 
   start(): void {
     this.#remaining = new Set(this.#actions.keys());

@@ -47,7 +47,9 @@ export class Trial {
     const { taskId, queue } = live.grant;
     const earlier = this.tasks.get(taskId);
     const continued = earlier?.live.continuation && earlier.live.history.runId !== live.grant.runId;
-    const passes = earlier && !continued ? earlier.passes : new Passes();
+    // A resume retries failures, so the handler may then take another path.
+    const repaired = earlier?.passes.failed;
+    const passes = earlier && !continued && !repaired ? earlier.passes : new Passes();
     const report = (difference?: string) => {
       if (!difference) return;
       const error = new FinalFailure(
@@ -85,6 +87,7 @@ export class Trial {
         // A handler without operations has nothing to replay, and may do its I/O directly.
         if (last && this.#reach("end", live, `a replay after the last entry '${last}'`))
           live.scheduler.fail(retry());
+        else passes.failed = outcome instanceof Error;
       },
     };
   };

@@ -1,6 +1,8 @@
 package io.caxton.testkit;
 
 import io.caxton.client.durable.DurableRun;
+import io.caxton.client.durable.KeyedHandler;
+import io.caxton.client.durable.KeyedMethod;
 import io.caxton.client.durable.RunHandle;
 import io.caxton.client.durable.Worker;
 import io.caxton.client.durable.Workflow;
@@ -30,7 +32,6 @@ public final class RunCheck<I, O> {
 
   private final TestCluster cluster;
   private final Workflow<I, O> workflow;
-  private final WorkflowHandler<I, O> handler;
   private final I input;
   private DurableRun.Action setup = () -> {};
   private Callback<RunHandle<O>> drive = run -> {};
@@ -39,9 +40,33 @@ public final class RunCheck<I, O> {
   private volatile Trial current = Trial.uninterrupted();
 
   RunCheck(TestCluster cluster, Workflow<I, O> workflow, WorkflowHandler<I, O> handler, I input) {
+    this(cluster, workflow, input);
+    serving(
+        worker ->
+            worker.handle(
+                workflow,
+                (run, given) ->
+                    current.pass(run, workflow.codec(), () -> handler.handle(run, given))));
+  }
+
+  <S> RunCheck(
+      TestCluster cluster,
+      KeyedMethod<S, I, O> method,
+      KeyedHandler<S, I, O> handler,
+      String key,
+      I input) {
+    this(cluster, method.forKey(key), input);
+    serving(
+        worker ->
+            worker.handle(
+                method,
+                (run, state, given) ->
+                    current.pass(run, workflow.codec(), () -> handler.handle(run, state, given))));
+  }
+
+  private RunCheck(TestCluster cluster, Workflow<I, O> workflow, I input) {
     this.cluster = cluster;
     this.workflow = workflow;
-    this.handler = handler;
     this.input = input;
   }
 
@@ -80,13 +105,7 @@ public final class RunCheck<I, O> {
    */
   public void verify(Callback<O> invariant) {
     Worker.Builder builder =
-        Worker.builder(cluster.client())
-            .closeGrace(Duration.ZERO)
-            .onAttemptEnd(end -> {})
-            .handle(
-                workflow,
-                (run, given) ->
-                    current.pass(run, workflow.codec(), () -> handler.handle(run, given)));
+        Worker.builder(cluster.client()).closeGrace(Duration.ZERO).onAttemptEnd(end -> {});
     others.accept(builder);
     try (Worker worker = builder.start()) {
       Trial first = Trial.uninterrupted();

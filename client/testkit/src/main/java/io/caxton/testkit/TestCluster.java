@@ -5,6 +5,8 @@ import com.google.protobuf.util.JsonFormat;
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.CaxtonException;
 import io.caxton.client.ClientBuilder;
+import io.caxton.client.durable.KeyedHandler;
+import io.caxton.client.durable.KeyedMethod;
 import io.caxton.client.durable.Workflow;
 import io.caxton.client.durable.WorkflowHandler;
 import io.caxton.server.EmbeddedNode;
@@ -124,6 +126,14 @@ public final class TestCluster implements AutoCloseable {
   public <I, O> RunCheck<I, O> check(
       Workflow<I, O> workflow, WorkflowHandler<I, O> handler, I input) {
     return new RunCheck<>(this, workflow, handler, input);
+  }
+
+  /**
+   * Prepares a check of a keyed agent's method. Reset the key's state in {@link RunCheck#setup}.
+   */
+  public <S, I, O> RunCheck<I, O> check(
+      KeyedMethod<S, I, O> method, KeyedHandler<S, I, O> handler, String key, I input) {
+    return new RunCheck<>(this, method, handler, key, input);
   }
 
   /** Returns a run's history as {@code caxton run export} prints it, for {@link RunReplay}. */

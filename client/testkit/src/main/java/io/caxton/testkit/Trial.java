@@ -46,6 +46,7 @@ final class Trial {
   private final int replayAfter;
   private final int loseResponse;
   private final int loseResult;
+  private final int finalReplays;
 
   // Guarded by this.
   private final Set<String> observed = new HashSet<>();
@@ -54,7 +55,8 @@ final class Trial {
   private final Map<String, String> requests = new HashMap<>();
   private final List<Object> results = new ArrayList<>();
   private int steps;
-  private int finalReplays;
+  private int replaysLeft;
+  private int continuations;
   private String interruption = "";
   private Optional<String> divergence = Optional.empty();
 
@@ -63,6 +65,7 @@ final class Trial {
     this.loseResponse = loseResponse;
     this.loseResult = loseResult;
     this.finalReplays = finalReplays;
+    replaysLeft = finalReplays;
   }
 
   static Trial uninterrupted() {
@@ -87,7 +90,24 @@ final class Trial {
     O result = handler.call();
     pass.run.requireActive();
     pass.returned(result, codec);
+    if (pass.run.ending().continuation().isPresent()) {
+      continued();
+    }
     return result;
+  }
+
+  /** A continuation has a new history, so it is not compared with the passes before it. */
+  private synchronized void continued() {
+    continuations++;
+    begun.clear();
+    requests.clear();
+    results.clear();
+    lost.clear();
+    replaysLeft = finalReplays;
+  }
+
+  private String named(String key) {
+    return "'" + key + "'" + (continuations > 0 ? " in continuation " + continuations : "");
   }
 
   synchronized String explain(Throwable problem) {
@@ -96,7 +116,7 @@ final class Trial {
             .filter(call -> call.getCount() > 1)
             .map(
                 call ->
-                    "\nThe code of effect '%s' completed %d times. If it acted more than once, pass call.idempotencyKey() to the service, or use a look-up or holdFor."
+                    "\nThe code of effect %s completed %d times. If it acted more than once, pass call.idempotencyKey() to the service, or use a look-up or holdFor."
                         .formatted(call.getElement(), call.getCount()))
             .collect(Collectors.joining());
     return (interruption.isEmpty() ? "Without an interruption" : "With " + interruption)
@@ -167,8 +187,8 @@ final class Trial {
     @Override
     public void observed(String key) {
       synchronized (Trial.this) {
-        if (observed.add(key) && observed.size() == replayAfter) {
-          throw replay("'" + key + "'");
+        if (observed.add(named(key)) && observed.size() == replayAfter) {
+          throw replay(named(key));
         }
       }
     }
@@ -176,10 +196,10 @@ final class Trial {
     @Override
     public void called(String key, ByteString result) throws TimeoutException {
       synchronized (Trial.this) {
-        calls.add(key);
+        calls.add(named(key));
         if (calls.size() == loseResponse) {
           lost.put(key, result);
-          interruption = "a lost response of effect '" + key + "'";
+          interruption = "a lost response of effect " + named(key);
           throw new TimeoutException("the check dropped this response");
         }
       }
@@ -214,7 +234,7 @@ final class Trial {
               "the handler returned <%s>, but <%s> after replaying %s"
                   .formatted(results.getFirst(), result, begun));
         }
-        if (finalReplays-- > 0) {
+        if (replaysLeft-- > 0) {
           throw replay("the last operation");
         }
       }

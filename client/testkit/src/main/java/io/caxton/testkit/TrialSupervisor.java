@@ -49,13 +49,15 @@ final class TrialSupervisor {
   void awaitEnd(Duration timeout) throws Exception {
     long end = System.nanoTime() + timeout.toNanos();
     long fence = 0;
-    Task task;
-    while (!Tasks.ended(task = client.tasks().await(trial.id, LOOK).get())) {
+    Task task = look();
+    for (; !Tasks.ended(task); task = look()) {
       boolean driven = driver.isDone();
       if (driven) {
         driver.get();
       }
+      GetRunResponse run = read(trial.id);
       if (System.nanoTime() - end > 0) {
+        rejectPaused(run);
         throw new TimeoutException(
             "the run did not end within "
                 + timeout.toMillis()
@@ -69,7 +71,6 @@ final class TrialSupervisor {
       }
       guessMillis = task.getFence() == fence ? guessMillis : GUESS_MILLIS_MIN;
       fence = task.getFence();
-      GetRunResponse run = read(trial.id);
       if (!settleHeldEffect(run)) {
         long millis = skippable(run, driven);
         if (millis > 0 && millis < Long.MAX_VALUE) {
@@ -83,6 +84,20 @@ final class TrialSupervisor {
       } catch (TimeoutException e) {
         throw new IllegalStateException("the run has completed, but drive() has not returned", e);
       }
+    }
+  }
+
+  private Task look() throws Exception {
+    return client.tasks().await(trial.id, LOOK).get();
+  }
+
+  /** Nobody will resume a run or child that has paused instead of failing. */
+  private static void rejectPaused(GetRunResponse run) {
+    Task task = run.getRun().getTask();
+    if (task.hasPause() && task.getFailuresCount() > 0) {
+      throw new IllegalStateException(
+          "'%s' paused on a failure: %s"
+              .formatted(task.getQueue(), task.getFailuresList().getLast().getMessage()));
     }
   }
 
@@ -123,7 +138,10 @@ final class TrialSupervisor {
   /** Returns how many milliseconds may pass, or Long.MAX_VALUE if time does not end the wait. */
   private long skippable(GetRunResponse run, boolean driven) {
     Task task = run.getRun().getTask();
-    if (task.getState() != TaskState.TASK_STATE_PENDING) {
+    if (driven) {
+      rejectPaused(run);
+    }
+    if (task.getState() != TaskState.TASK_STATE_PENDING || task.hasPause()) {
       return 0;
     }
     Set<String> keys = new HashSet<>(run.getRun().getAwaitedList());

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.caxton.client.agent.EffectPolicy;
+import io.caxton.client.agent.FinalFailure;
 import io.caxton.client.durable.Ask;
+import io.caxton.client.durable.KeyedAgent;
 import io.caxton.client.durable.WorkflowHandler;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -60,6 +62,51 @@ class RunCheckTest extends WorkflowTestBase {
         check((run, input) -> run.signal("go", "go", String.class)).timeout(Duration.ofSeconds(1)),
         "Without an interruption",
         "did not end");
+  }
+
+  @Test
+  void shouldFollowContinuations() {
+    check(
+            (run, input) -> {
+              run.effect("same", String.class, call -> input);
+              run.step(input, () -> {});
+              return input.equals("in") ? run.continueAsNew("again") : "done";
+            })
+        .verify(result -> assertThat(result).isEqualTo("done"));
+    assertFinds(
+        check(
+            (run, input) ->
+                input.equals("in")
+                    ? run.continueAsNew("again")
+                    : run.effect("pay", String.class, call -> note("paid"))),
+        "'pay' in continuation 1");
+  }
+
+  @Test
+  void shouldNameTheFailureOfAPausedRun() {
+    assertFinds(
+        caxton.check(
+            FLOW.pauseOnFailure(),
+            (run, input) -> {
+              throw new FinalFailure("declined");
+            },
+            "in"),
+        "paused on a failure",
+        "declined");
+  }
+
+  @Test
+  void shouldInterruptAKeyedMethod() {
+    var pay = KeyedAgent.of("wallet", String.class, "").method("pay", String.class, String.class);
+    assertFinds(
+        caxton
+            .check(
+                pay,
+                (run, state, input) -> run.effect("pay", String.class, call -> note(state.key())),
+                "user-1",
+                "in")
+            .setup(calls::clear),
+        "a lost response of effect 'pay'");
   }
 
   @Test
