@@ -278,6 +278,20 @@ def test_a_postponed_call_spends_nothing(app, caxton_server):
     assert int(caxton_server.http("budgets/list")["budgets"][0]["spent"]) == 1000
 
 
+def test_an_outage_spends_nothing_unlike_a_try_that_may_have_been_billed(app):
+    errors = ConnectionRefusedError(), rejection(503), rejection(429), rejection(500), ValueError()
+    model, _ = failing(*errors)
+
+    @app.task(caps=[caxton.Cap("cents", 30)])
+    def chat(run: SyncRun):
+        charges = [Charge(caxton.CAPS_ONLY, "cents", 10)]
+        run.effect("model", model, charges=charges, tries=6, backoff=0.001)
+
+    with app.worker():
+        (handle := chat.submit_sync()).result_sync()
+    assert handle.caps_sync()[0].spent == 30
+
+
 async def test_async_steps_of_a_blocking_handler_share_the_workers_loop(app):
     async def loop_id():
         return id(asyncio.get_running_loop())

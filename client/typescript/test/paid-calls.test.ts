@@ -134,6 +134,16 @@ cases(0, {
     assert.match(JSON.stringify(await server.http("budgets/list")), /"spent":"1000"/);
   },
 
+  async "an outage spends nothing, unlike a try that may have been billed"({ server, call }) {
+    await server.http("budgets/put", { limit: { key: "acme", unit: "cents", amount: 100 } });
+    const model = failing(
+      ...[503, 429, 500].map((status) => Object.assign(new Error("rejected"), { status })),
+    );
+    const charges = [{ budget: "acme", unit: "cents", amount: 10 }];
+    await call((run) => run.effect("model", model, { charges, tries: 4, backoff: 1 }));
+    assert.match(JSON.stringify(await server.http("budgets/list")), /"spent":"20"/);
+  },
+
   async "cancellation reaches an effect that waits in a suspended run"({ server, submit }) {
     const aborted = gate();
     const handle = await submit((run) =>

@@ -228,7 +228,7 @@ export class Effect {
       if (!(await straggler.wait(STRAGGLER_MILLIS, this.operation.stopped)))
         throw new FinalFailure(
           `the outcome of '${this.#key}' is unknown, because its code is still running long after its timeout. ` +
-            "Pass call.signal to its client, and redrive the run",
+            "Pass call.signal to its client, and resume the run",
         );
     }
     return false;
@@ -317,7 +317,7 @@ export class Effect {
   }
 
   #threw(number: number, error: unknown, inDoubt: boolean): Promise<unknown> {
-    const { kind, retryAfter } = classify(error);
+    const { kind, retryAfter, transient } = classify(error);
     this.#error = asError(error);
     this.#retryAfter = retryAfter;
     if (!asksForLater(error))
@@ -332,7 +332,8 @@ export class Effect {
       return this.#end({ number, state: UNKNOWN });
     }
     if (asksForLater(error)) return this.#notMade(number);
-    if (retryAfter !== undefined) this.#refund();
+    // A busy or unreachable service charges nothing, so an outage must not use up a cap.
+    if (retryAfter !== undefined || (kind === Kind.FAILED && transient)) this.#refund();
     const final = this.#triesMax > 1 && this.#tries.isFinal(error);
     const failure = describe(error, final ? `${FAILED_BY}the handler: ` : "");
     return this.#end({ number, state: FAILED, failure, result: record(error) });
@@ -366,7 +367,7 @@ export class Effect {
   #unusable(failure: string): Error {
     return new FinalFailure(
       `${failure}. The call will not be repeated. Correct the handler, give '${this.#key}' its result ` +
-        "with 'caxton effect settle' if the kept one does not fit, and redrive the run",
+        "with 'caxton effect settle' if the kept one does not fit, and resume the run",
     );
   }
 }

@@ -59,7 +59,7 @@ export class Step {
     }
     if (entry.failure === CANCELLED) throw new WaitCancelled(key, CANCELLED);
     if (entry.failure.startsWith(UNUSABLE))
-      throw new FinalFailure(`${entry.failure}. Correct the handler, and redrive the run`);
+      throw new FinalFailure(`${entry.failure}. Correct the handler, and resume the run`);
     if (entry.failure) throw failed(StepFailed, entry);
     return type.decode(entry.result);
   };

@@ -179,7 +179,7 @@ class Effect:
             if not await running[0].wait_or(self.operation.stopped, seconds=_STRAGGLER_SECONDS):
                 raise FinalFailure(
                     f"the outcome of '{self._key}' is unknown, because its code is still running "
-                    "long after its timeout. Give its client a timeout, and redrive the run"
+                    "long after its timeout. Give its client a timeout, and resume the run"
                 )
         return False
 
@@ -272,7 +272,7 @@ class Effect:
         elif later:
             await self._not_made(call)
         else:
-            if self._retry_after is not None:
+            if verdict.turned_away:
                 self._refund(call)
             final = self._tries_max() > 1 and self.body.is_final(error)
             failure = describe(error, _FAILED_BY + "the handler: " if final else "")
@@ -307,5 +307,5 @@ class Effect:
 def _unusable(key: str, failure: str) -> FinalFailure:
     return FinalFailure(
         f"{failure}. The call will not be repeated. Correct the handler, give '{key}' its result "
-        "with 'caxton effect settle' if the kept one does not fit, and redrive the run"
+        "with 'caxton effect settle' if the kept one does not fit, and resume the run"
     )

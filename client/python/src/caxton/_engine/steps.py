@@ -46,7 +46,7 @@ class Step:
         if entry.failure == _CANCELLED:
             raise WaitCancelled(key, _CANCELLED)
         if entry.failure.startswith(UNUSABLE):
-            raise FinalFailure(f"{entry.failure}. Correct the handler, and redrive the run")
+            raise FinalFailure(f"{entry.failure}. Correct the handler, and resume the run")
         if entry.failure:
             raise failed(StepFailed, entry)
         return result.decode(await live.agent.references.load(entry.result))

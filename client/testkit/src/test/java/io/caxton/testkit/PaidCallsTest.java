@@ -20,6 +20,7 @@ import io.caxton.client.durable.Worker;
 import io.caxton.client.run.Budgets;
 import io.caxton.v1.ChangeTasksRequest;
 import io.caxton.v1.TaskChange;
+import java.net.ConnectException;
 import java.net.http.HttpHeaders;
 import java.time.Duration;
 import java.util.List;
@@ -276,5 +277,25 @@ class PaidCallsTest extends WorkflowTestBase {
 
   private static <T> T quote(DurableRun run, boolean effect, Class<T> type, T value) {
     return effect ? run.effect("quote", type, call -> value) : run.step("quote", type, () -> value);
+  }
+
+  @Test
+  void shouldSpendNothingOnAnOutage() {
+    client.budgets().put(Budgets.charge("acme", "cents", 100), Duration.ZERO).join();
+    EffectPolicy policy =
+        EffectPolicy.REPEAT.tries(4, Duration.ofMillis(1)).charging("acme", "cents", 10);
+    EffectCall<String> model =
+        call ->
+            switch (call.number()) {
+              case 1, 2 -> throw new ConnectException("Connection refused");
+              case 3 -> throw new IllegalStateException("This try may have been billed.");
+              default -> "done";
+            };
+    closing(
+        Worker.builder(client)
+            .handle(FLOW, (run, input) -> run.effect("model", String.class, policy, model))
+            .start());
+    assertThat(FLOW.submit(client, "in").result()).isEqualTo("done");
+    assertThat(budget().getSpent()).isEqualTo(20);
   }
 }

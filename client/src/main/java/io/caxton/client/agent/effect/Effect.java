@@ -189,7 +189,7 @@ final class Effect {
           throw new EffectFailed(
               key,
               "its outcome is unknown, because its code is still running long after its timeout."
-                  + " Give its client a timeout, and redrive the run");
+                  + " Give its client a timeout, and resume the run");
         }
       } catch (ExecutionException failed) {
         Throwable cause = failed.getCause();
@@ -316,7 +316,8 @@ final class Effect {
     } else if (later.isPresent()) {
       notMade(one);
     } else {
-      if (retryAfter.isPresent()) {
+      // A busy or unreachable service charges nothing, so an outage must not use up a cap.
+      if (retryAfter.isPresent() || (verdict.kind() == Kind.FAILED && verdict.isTransient())) {
         one.refund(policy.charges());
       }
       failed(
@@ -361,6 +362,6 @@ final class Effect {
         key,
         failure
             + ". The call will not be repeated. Correct the handler, give the effect its result"
-            + " with 'caxton effect settle' if the kept one does not fit, and redrive the run");
+            + " with 'caxton effect settle' if the kept one does not fit, and resume the run");
   }
 }

@@ -50,7 +50,7 @@ final class StepTries {
       }
     }
     if (entry.getFailure().startsWith(UnusableResult.PREFIX)) {
-      throw new FinalFailure(entry.getFailure() + ". Correct the handler, and redrive the run");
+      throw new FinalFailure(entry.getFailure() + ". Correct the handler, and resume the run");
     }
     return isCancelled(entry)
         ? entry.toBuilder().setCancelled(true).build()
