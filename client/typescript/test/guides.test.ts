@@ -17,7 +17,9 @@ const server = await testServer();
 await server.serve(app);
 const { id } = await trial.submit("A7");
 await server.advance("1d");
-writeFileSync("trial-A7.json", JSON.stringify(await server.http("runs/get", { task_id: id })));
+const query = new URLSearchParams({ fleet: server.fleet, task_id: id });
+const response = await fetch("http://" + server.adminAddress + "/v1/runs/get?" + query);
+writeFileSync("trial-A7.json", await response.text());
 await server.close();
 `;
 

@@ -85,7 +85,7 @@ class DocumentedCommandsTest {
         .flatMap(line -> COMMAND.matcher(line).results())
         .map(command -> command.group(1).strip())
         // A synopsis, such as "task get [OPTIONS] ID", is not a command.
-        .filter(command -> !command.matches("[a-z -]*(\\[|COMMAND).*"))
+        .filter(command -> !command.matches("[a-z -]*(\\[|COMMAND|SHELL).*"))
         // The launcher script handles this option itself.
         .filter(command -> !command.equals("--print-java-home"))
         // A shell function that adds connection options needs some command to parse them with.

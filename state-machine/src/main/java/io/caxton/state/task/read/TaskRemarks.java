@@ -249,7 +249,7 @@ final class TaskRemarks {
                     "The task is waiting for task \"%s\", which is %s and is first in line for the"
                         + " ordering key \"%s\".",
                     first.getId(),
-                    name(first.getState()),
+                    first.hasPause() ? "paused" : name(first.getState()),
                     task.getOrderingKey()))
             .setTaskId(first.getId())
             .build());

@@ -1,5 +1,6 @@
 package io.caxton.client.cli.run;
 
+import io.caxton.client.cli.task.TaskText;
 import io.caxton.client.cli.text.Names;
 import io.caxton.client.cli.text.Sheet;
 import io.caxton.client.console.Table;
@@ -79,7 +80,7 @@ record RunTimeline(GetRunResponse history, EntryText format) {
         .line("task", task.getId())
         .line("run", run.getRunId())
         .line("queue", task.getQueue())
-        .line("state", run.hasTask() ? Names.of(task.getState()) : "")
+        .line("state", run.hasTask() ? TaskText.state(task) : "")
         .line("waiting for", task.getFinishedTick() == 0 ? task.getWaitsFor() : "")
         .line("parent", run.getParentTaskId())
         .line("forked from", run.getForkedFrom())

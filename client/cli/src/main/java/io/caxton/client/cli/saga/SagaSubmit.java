@@ -24,6 +24,10 @@ import picocli.CommandLine.Option;
 
 @Command(
     name = "submit",
+    customSynopsis = {
+      "caxton saga submit [--json] [OPTIONS] [CONNECTION_OPTIONS]",
+      "       (--step=QUEUE=PAYLOAD [--undo=QUEUE=PAYLOAD])..."
+    },
     description = {
       "Starts a saga and prints its id.",
       "The steps run in order, each as a task. If a step fails permanently, the --undo tasks run in"
