@@ -212,6 +212,7 @@ final class ObjectGraph {
   }
 
   /** Keys such as 1, "1" and "1/next" must not lead to the same path. */
+  @SuppressWarnings("JavaUtilDate") // The key is the user's.
   private static String segment(Object key) {
     String text =
         (key instanceof Enum<?> constant

@@ -1,6 +1,7 @@
 package io.caxton.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.langchain4j.agent.tool.Tool;
 import dev.langchain4j.data.message.UserMessage;
@@ -186,7 +187,7 @@ class LangChain4jFieldsTest extends LangChain4jStateTestBase {
 
     @Tool
     void add() {
-      throw new AssertionError("the recorded tool ran again");
+      fail("the recorded tool ran again");
     }
   }
 }

@@ -15,6 +15,7 @@ import io.caxton.client.langchain4j.RecordedModel;
 import io.caxton.client.langchain4j.RecordedStreamingModel;
 import io.caxton.client.langchain4j.RetryAfterHttpClient;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.http.HttpHeaders;
 import java.time.Duration;
@@ -68,7 +69,8 @@ class LangChain4jRetryAfterTest extends RunTestBase {
   @ValueSource(strings = {"blocking", "async", "streaming"})
   void shouldFollowAModelsRetryAfter(String style) throws IOException {
     List<Long> nanos = new CopyOnWriteArrayList<>();
-    HttpServer provider = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    HttpServer provider =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     provider.createContext(
         "/",
         exchange -> {

@@ -17,6 +17,7 @@ final class SearchWriter {
   /** Limits the filter to eight bytes of heap for each row. More terms make it less selective. */
   private static final int FILTER_TERMS_PER_ROW_MAX = 4;
 
+  @SuppressWarnings("ArrayRecordComponent") // Rows are never compared, and boxing costs heap.
   private record Row(int number, long position, long submitted, long finished, long[] terms) {}
 
   private final List<Row> rows = new ArrayList<>();

@@ -158,7 +158,7 @@ final class HistoryOutline {
         Comparator.comparing(key -> unsuccessful.contains(HistoryKeys.index(key)));
     for (byte[] key :
         keys(history, RowKeys.ownedBy(runId))
-            .sorted(importance.thenComparing(HistoryKeys::index).reversed())
+            .sorted(importance.thenComparingInt(HistoryKeys::index).reversed())
             .toList()) {
       int index = HistoryKeys.index(key);
       String id = EffectStore.id(runId, index);

@@ -258,14 +258,16 @@ final class LargestRequests {
             (builder, field) -> {
               FieldDescriptor ids = builder.getDescriptorForType().findFieldByName("task_ids");
               for (int i = 0; ids != null && i < builder.getRepeatedFieldCount(ids); i++) {
-                if (targets.get((String) builder.getRepeatedField(ids, i)) instanceof Task task) {
+                Task task = targets.get((String) builder.getRepeatedField(ids, i));
+                if (task != null) {
                   builder.setRepeatedField(ids, i, task.getId());
                 }
               }
               if (field.getName().equals("call")) {
                 builder.clearField(field);
               } else if (field.getName().equals("task_id")
-                  && targets.get((String) builder.getField(field)) instanceof Task task) {
+                  && targets.containsKey(builder.getField(field))) {
+                Task task = targets.get(builder.getField(field));
                 builder.setField(field, task.getId());
                 FieldDescriptor fence = builder.getDescriptorForType().findFieldByName("fence");
                 if (fence != null) {

@@ -34,6 +34,7 @@ record Operations(Invocation live) {
   }
 
   /** The future completes in the outcome's turn, and its callbacks count as the scope's code. */
+  @SuppressWarnings("UndefinedEquals") // A CompletableFuture equals only itself.
   CompletableFuture<ByteString> startFuture(Operation operation, Supplier<RecordedEffect> work) {
     Scope scope = operation.scope;
     CompletableFuture<ByteString> future = new CompletableFuture<>();

@@ -79,6 +79,7 @@ public final class RunLine implements RunLog {
   }
 
   @Override
+  @SuppressWarnings("UndefinedEquals") // A CompletableFuture equals only itself.
   public RunResult record(RunItem item) {
     if (item.hasMessage() || !(item.hasStep() || item.hasEnd() || item.hasPart())) {
       return send(item);

@@ -29,6 +29,7 @@ final class Scope {
   int outerTurn;
 
   /** Each completes after the callbacks of a future that the code was given. */
+  @SuppressWarnings("UndefinedEquals") // A CompletableFuture equals only itself.
   final Set<CompletableFuture<Void>> callbacks = new HashSet<>();
 
   final Set<Waiter> waiters = new HashSet<>();

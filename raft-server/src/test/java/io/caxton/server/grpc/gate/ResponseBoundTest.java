@@ -21,6 +21,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -51,7 +52,7 @@ class ResponseBoundTest {
   void shouldRejectLargeReadsUntilAStalledReaderIsDisconnected() throws IOException {
     ResponseBound bound = new ResponseBound(memory);
     Server server =
-        NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .addStreamTracerFactory(bound)
             .addService(ServerInterceptors.intercept(new LargeTasks(), bound::admit, bound::count))
             .build()

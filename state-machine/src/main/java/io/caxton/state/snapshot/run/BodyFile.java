@@ -141,6 +141,7 @@ public final class BodyFile implements BodyRun {
   private record FilePages(OpenFiles.Handle in, SnapshotRun run, RunFooter footer)
       implements RunScanner.Pages {
     @Override
+    @SuppressWarnings("ByteBufferBackingArray") // The scanner passes a whole heap buffer.
     public void read(ByteBuffer to, long at) throws IOException {
       in.readPage(run, footer, (int) (at / footer.pageBytes()), to.array());
       to.position(to.limit());
