@@ -89,8 +89,10 @@ final class Trial {
     pass.run.observe(pass);
     O result = handler.call();
     pass.run.requireActive();
-    pass.returned(result, codec);
-    if (pass.run.ending().continuation().isPresent()) {
+    Optional<ByteString> next = pass.run.ending().returned(result);
+    pass.returned(
+        next.isPresent() ? "continueAsNew(" + next.get().toStringUtf8() + ")" : result, codec);
+    if (next.isPresent()) {
       continued();
     }
     return result;
