@@ -1,15 +1,16 @@
 package io.caxton.jepsen;
 
+import com.google.common.collect.ImmutableMultiset;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.Multisets;
 import io.caxton.client.cli.GroupedHelp;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -29,8 +30,6 @@ final class CliPages {
   private static final Pattern MARKUP =
       Pattern.compile(
           "'(caxton [^']+)'|(?<![\\w-])(--[a-z][a-z0-9-]*|\\$[A-Z][A-Z0-9_]*)|[*<\\[\\\\~$]");
-
-  private static final String PLAIN_JSON = "Print JSON instead of text, for scripts.\n";
 
   private CliPages() {}
 
@@ -65,9 +64,15 @@ final class CliPages {
     List<CommandLine> commands = commands();
     Map<String, String> pages = new LinkedHashMap<>();
     List<String> settings = settingRows();
-    pages.put("README.md", index(commands));
+    Map<String, String> common =
+        repeated(
+            commands.stream()
+                .flatMap(one -> rowsBelow(one).distinct())
+                .filter(row -> !settings.contains(row)),
+            3);
+    pages.put("README.md", index(commands, common));
     for (CommandLine command : commands) {
-      pages.put(command.getCommandName() + ".md", page(command, settings));
+      pages.put(command.getCommandName() + ".md", page(command, settings, common));
     }
     pages.replaceAll((name, page) -> NOTICE + page.strip() + "\n");
     return pages;
@@ -84,28 +89,43 @@ final class CliPages {
         .toList();
   }
 
-  private static String page(CommandLine command, List<String> settings) {
-    Set<String> seen = new HashSet<>();
-    Map<String, String> shared = new TreeMap<>();
-    for (OptionSpec option : withDescendants(command).flatMap(CliPages::ownOptions).toList()) {
-      if (!settings.contains(row(option)) && !seen.add(row(option))) {
-        shared.putIfAbsent(option.longestName(), row(option));
+  /** Returns the rows that occur at least so often, and only the most frequent for each option. */
+  private static Map<String, String> repeated(Stream<String> rows, int times) {
+    Multiset<String> counts = rows.collect(ImmutableMultiset.toImmutableMultiset());
+    Map<String, String> byOption = new TreeMap<>();
+    for (String row : Multisets.copyHighestCountFirst(counts).elementSet()) {
+      if (counts.count(row) >= times) {
+        byOption.putIfAbsent(row.split("[`=]")[1], row);
       }
     }
+    return byOption;
+  }
+
+  private static Stream<String> rowsBelow(CommandLine command) {
+    return withDescendants(command).flatMap(CliPages::ownOptions).map(CliPages::row);
+  }
+
+  private static String page(
+      CommandLine command, List<String> settings, Map<String, String> common) {
+    Map<String, String> shared = repeated(rowsBelow(command), 2);
+    shared.values().removeAll(common.values());
+    Map<String, String> elsewhere = new TreeMap<>(common);
+    elsewhere.putAll(shared);
     String sections =
         withDescendants(command)
-            .map(one -> (one.equals(command) ? "# " : "## ") + section(one, shared, settings))
+            .map(one -> (one.equals(command) ? "# " : "## ") + section(one, elsewhere, settings))
             .collect(Collectors.joining());
-    return shared.isEmpty()
-        ? sections
-        : sections + "## Shared options\n\n" + String.join("", shared.values());
+    return sections
+        + "## Shared options\n\n"
+        + list(shared.values().stream())
+        + "See the [common options](README.md#common-options).";
   }
 
   private static Stream<OptionSpec> ownOptions(CommandLine command) {
     List<OptionSpec> connection = GroupedHelp.connectionOptions(command.getCommandSpec());
     return command.getCommandSpec().options().stream()
         .filter(option -> !option.usageHelp() && !option.versionHelp() && !option.hidden())
-        .filter(option -> !connection.contains(option) && !row(option).contains(PLAIN_JSON))
+        .filter(option -> !connection.contains(option))
         .sorted(Comparator.comparing(OptionSpec::longestName));
   }
 
@@ -116,7 +136,7 @@ final class CliPages {
         .toList();
   }
 
-  private static String index(List<CommandLine> commands) {
+  private static String index(List<CommandLine> commands, Map<String, String> common) {
     List<OptionSpec> connection =
         commands.stream()
             .flatMap(CliPages::withDescendants)
@@ -128,9 +148,11 @@ final class CliPages {
     # Command-line reference
 
     These pages contain the same text as `caxton COMMAND --help`. Commands also accept `-h` for help and `-V` or
-    `--version` for the version, and `--json` prints JSON where the synopsis lists it. Options that several commands share are described
-    at the end of their page. See the [command-line conventions](../cli-conventions.md) for value formats and JSON
+    `--version` for the version. Options that several commands share are described
+    at the end of their page, or else below. See the [command-line conventions](../cli-conventions.md) for value formats and JSON
     output, and the [exit codes](../exit-codes.md) for scripting.
+
+    %s## Common options
 
     %s## Connection options
 
@@ -140,6 +162,7 @@ final class CliPages {
     """
         .formatted(
             list(commands.stream().map(CliPages::summary)),
+            list(common.values().stream()),
             list(connection.stream().map(CliPages::row)));
   }
 
@@ -157,9 +180,6 @@ final class CliPages {
     for (CommandLine one : visible(command.getSubcommands().values())) {
       links.add(
           "[%s](#%s)".formatted(one.getCommandName(), one.getCommandSpec().qualifiedName("-")));
-    }
-    if (rows.stream().anyMatch(shared::containsValue)) {
-      links.add("[shared options](#shared-options)");
     }
     if (rows.stream().anyMatch(settings::contains)) {
       links.add("[server settings](../settings.md)");
