@@ -280,16 +280,25 @@ def test_a_postponed_call_spends_nothing(app, caxton_server):
 
 def test_an_outage_spends_nothing_unlike_a_try_that_may_have_been_billed(app):
     errors = ConnectionRefusedError(), rejection(503), rejection(429), rejection(500), ValueError()
-    model, _ = failing(*errors)
+    model, _ = failing(*errors, TimeoutError(), rejection(503), ConnectionRefusedError())
 
-    @app.task(caps=[caxton.Cap("cents", 30)])
+    @app.task(caps=[caxton.Cap("cents", 40)])
     def chat(run: SyncRun):
         charges = [Charge(caxton.CAPS_ONLY, "cents", 10)]
         run.effect("model", model, charges=charges, tries=6, backoff=0.001)
 
     with app.worker():
         (handle := chat.submit_sync()).result_sync()
-    assert handle.caps_sync()[0].spent == 30
+    assert handle.caps_sync()[0].spent == 40
+
+
+def test_a_character_may_be_split_between_two_texts(app):
+    @app.task
+    def chat(run: SyncRun):
+        run.step("model", lambda: [run.say(part) for part in ("a\ud83d", "", "\ude00b")])
+
+    with app.worker():
+        assert "".join(each.text for each in chat.submit_sync().follow_sync()) == "a\U0001f600b"
 
 
 async def test_async_steps_of_a_blocking_handler_share_the_workers_loop(app):

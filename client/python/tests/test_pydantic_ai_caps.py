@@ -1,5 +1,5 @@
 import pytest
-from pydantic_ai import Agent, ModelResponse, RequestUsage, TextPart, ToolCallPart
+from pydantic_ai import Agent, ModelHTTPError, ModelResponse, RequestUsage, TextPart, ToolCallPart
 from pydantic_ai.models.function import FunctionModel
 
 from caxton import CAPS_ONLY, Cap, Charge, RunFailed
@@ -37,6 +37,26 @@ def test_a_sub_agent_stops_at_the_cap_and_resumes(app, tmp_path):
         assert handle.result_sync(30) == "done"
     assert (tmp_path / "calls").read_text() == "..."
     assert [cap.spent for cap in handle.caps_sync()] == [30, 21]
+
+
+def test_an_outage_spends_nothing(app):
+    errors = [ModelHTTPError(503, "model")] * 3
+
+    def respond(messages, info):
+        if errors:
+            raise errors.pop()
+        return ModelResponse([TextPart("done")], usage=RequestUsage(input_tokens=7))
+
+    durability = CaxtonDurability(model_options={"backoff": 0})
+    agent = Agent(FunctionModel(respond), name="agent", capabilities=[durability])
+
+    @app.task(caps=[Cap("tokens", 1000)])
+    async def chat(run) -> None:
+        await agent.run("hi")
+
+    with app.worker():
+        (handle := chat.submit_sync()).result_sync(30)
+    assert (errors, handle.caps_sync()[0].spent) == ([], 7)
 
 
 @pytest.mark.long

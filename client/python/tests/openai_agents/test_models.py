@@ -98,7 +98,9 @@ def test_a_truncated_stream_keeps_its_text_and_usage(start, api):
     ("first", "spent"),
     [
         (None, [10, 7, 3]),
-        (503, [110, 107, 103]),
+        (500, [110, 107, 103]),
+        (503, [10, 7, 3]),
+        (529, [0, 0, 0]),
         (429, [0, 0, 0]),
         ("cut", [110, 107, 103]),
         ("incomplete", [10, 7, 3]),
@@ -108,7 +110,7 @@ def test_a_truncated_stream_keeps_its_text_and_usage(start, api):
 def test_budgets_are_charged_what_each_try_used(start, api, app, stream, first, spent):
     charges = [Charge("desk", unit, 100) for unit in ("tokens", "input_tokens", "output_tokens")]
     runner = CaxtonRunner(
-        charges=charges, model_options={"backoff": 0, "tries": 1 if first == 429 else 2}
+        charges=charges, model_options={"backoff": 0, "tries": 1 if first in (429, 529) else 2}
     )
     for charge in charges:
         app.client.budgets.put_sync("desk", charge.unit, 1000)
@@ -118,7 +120,7 @@ def test_budgets_are_charged_what_each_try_used(start, api, app, stream, first, 
         spent = [100] * 3
 
     async def chat():
-        with suppress(agents.ModelBehaviorError, openai.RateLimitError):
+        with suppress(agents.ModelBehaviorError, openai.APIStatusError):
             await ask(Agent("clerk"), "hi", runner, stream)
 
     start(chat).result_sync(20)

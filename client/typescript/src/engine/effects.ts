@@ -9,7 +9,7 @@ import {
   RetryAfter,
   UnreadablePayload,
 } from "../errors.js";
-import { classify, Kind, read, record } from "../failure/index.js";
+import { classify, wasTurnedAway, Kind, read, record } from "../failure/index.js";
 import { asError, describe, warn } from "../failures.js";
 import { checkOptions } from "../options.js";
 import { type Init, pb } from "../protocol/index.js";
@@ -317,7 +317,7 @@ export class Effect {
   }
 
   #threw(number: number, error: unknown, inDoubt: boolean): Promise<unknown> {
-    const { kind, retryAfter, transient } = classify(error);
+    const { kind, retryAfter } = classify(error);
     this.#error = asError(error);
     this.#retryAfter = retryAfter;
     if (!asksForLater(error))
@@ -329,11 +329,12 @@ export class Effect {
       error instanceof UnreadablePayload;
     if (kind !== Kind.FINAL && (inDoubt || doubtful)) {
       this.#unknowns++;
-      return this.#end({ number, state: UNKNOWN });
+      const turnedAway = inDoubt && kind === Kind.FAILED && wasTurnedAway(error);
+      if (turnedAway) this.#refund();
+      return this.#end({ number, state: UNKNOWN, turnedAway });
     }
     if (asksForLater(error)) return this.#notMade(number);
-    // A busy or unreachable service charges nothing, so an outage must not use up a cap.
-    if (retryAfter !== undefined || (kind === Kind.FAILED && transient)) this.#refund();
+    if (wasTurnedAway(error)) this.#refund();
     const final = this.#triesMax > 1 && this.#tries.isFinal(error);
     const failure = describe(error, final ? `${FAILED_BY}the handler: ` : "");
     return this.#end({ number, state: FAILED, failure, result: record(error) });

@@ -213,7 +213,11 @@ export class Invocation {
     // Late text is dropped, because an error in a stream's listener would end the process.
     if (scope.returned) return;
     if (scope.closed || (!scope.owner && this.ended.done)) scope.incomplete = true;
-    else this.output.say(scope, text);
+    else {
+      const joined = scope.halfSaid ? scope.halfSaid + text : text;
+      scope.halfSaid = /[\ud800-\udbff]$/.exec(joined)?.[0] ?? "";
+      this.output.say(scope, scope.halfSaid ? joined.slice(0, -1) : joined);
+    }
   }
 
   /** A listener of a shared connection has the context in which that connection was opened. */

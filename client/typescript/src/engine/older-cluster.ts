@@ -13,9 +13,10 @@ export async function translate(
   release: (delayMillis: number) => Promise<unknown>,
 ): Promise<pb.RunResult> {
   const part = item.part && { ...item.part, spans: [] };
+  const end = item.end && { ...item.end, turnedAway: false };
   const result =
     item.key || part || item.spending
-      ? await send({ ...item, part, awaits: undefined, origin: undefined })
+      ? await send({ ...item, part, end, awaits: undefined, origin: undefined })
       : new MessageType<pb.RunResult>("RunResult").decode(EMPTY);
   if (!item.awaits) return result;
   const { keys = [], blocked, suspend } = item.awaits;

@@ -31,6 +31,8 @@ export class Scope {
   returned = false;
   /** Its code returned a result in time. */
   succeeded = false;
+  /** The first half of a surrogate pair, with which the last streamed text ended. */
+  halfSaid = "";
   closed = false;
   /** The scope's code was interrupted, so what it returns is not its outcome. */
   incomplete = false;

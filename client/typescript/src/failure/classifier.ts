@@ -35,6 +35,12 @@ export function isTransient(error: unknown): boolean {
   return classify(error).transient;
 }
 
+/** Whether the service was busy or unreachable, so that the try cost nothing. */
+export function wasTurnedAway(error: unknown): boolean {
+  const { kind, retryAfter, transient } = classify(error);
+  return retryAfter !== undefined || (kind === Kind.FAILED && transient);
+}
+
 function membersOf(error: unknown): unknown[] {
   if (text(error, "name") === "SuppressedError")
     return [get(error, "error"), get(error, "suppressed")];

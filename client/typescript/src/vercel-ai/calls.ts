@@ -3,7 +3,7 @@ import type { EffectCall } from "../engine/effect-call.js";
 import { asksForLater, TRIES_DEFAULT } from "../engine/tries.js";
 import { EffectFailed, EffectUnknown, FinalFailure, HandlerExit, TimeoutError } from "../errors.js";
 import { messageOf } from "../failure/causes.js";
-import { classify, Kind } from "../failure/index.js";
+import { classify, wasTurnedAway, Kind } from "../failure/index.js";
 import { text } from "../failure/responses.js";
 import { pb } from "../protocol/index.js";
 import type { Conversation } from "./conversation.js";
@@ -84,7 +84,7 @@ export async function recordCall(
     } catch (error) {
       inDoubt ||= kind === "tool" && error instanceof EffectUnknown;
       if (!hasFailed(error, call.number)) throw error;
-      if (classify(error).retryAfter !== undefined) refund();
+      if (wasTurnedAway(error)) refund();
       throw new CallFailed(error, Boolean(signal?.aborted));
     }
     return store(run, value);

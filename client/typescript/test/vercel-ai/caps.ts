@@ -44,3 +44,16 @@ test("a sub-agent stops at its ancestor's cap, and a resume repeats no call", as
   assert.throws(() => root.options({ caps: [{ unit: "tokens", limit: 0 }] }), /limit is 0/);
   assert.throws(() => root.options({ caps: [{ unit: "a", limit: 1, timeout: 1 }] }), /need ask/);
 });
+
+test("an outage spends nothing, also on the last try", async (t) => {
+  const app = new App();
+  const model = scripted();
+  model.doGenerate = () => Promise.reject(Object.assign(new Error("down"), { status: 503 }));
+  const chat = app.task("chat", { caps: [{ unit: "tokens", limit: 1000 }] }, async (run) => {
+    await durable(run, generateText, { modelOptions: { backoff: 1 } })({ model, ...loop });
+  });
+  await (await testServer(t)).serve(app);
+  const handle = await chat.submit();
+  await assert.rejects(handle.result(), /down/);
+  assert.equal((await handle.caps())[0]?.spent, 0);
+});

@@ -268,7 +268,11 @@ class Effect:
             or isinstance(later, QuotaExceeded | UnreadablePayload)
         ):
             self._unknowns += 1
-            await self._end(call, _UNKNOWN, failure=_CANCELLED if self.operation.abandoned else "")
+            free = verdict.kind is Kind.FAILED and verdict.turned_away and in_doubt
+            if free:
+                self._refund(call)
+            failure = _CANCELLED if self.operation.abandoned else ""
+            await self._end(call, _UNKNOWN, failure=failure, turned_away=free)
         elif later:
             await self._not_made(call)
         else:

@@ -230,12 +230,12 @@ class Invocation:
         except Exception as error:
             self.scheduler.fail(error)
 
-    def say(self, data: bytes) -> None:
+    def say(self, text: str) -> None:
         scope = self.scope()
         if current_invocation.get() is not self or scope.succeeded:
             context = None if current_invocation.get() else starter()
             if context and context.get(current_invocation):
-                return context.copy().run(self.say, data)
+                return context.copy().run(self.say, text)
             # The listener of a shared connection speaks for the call that is in progress.
             with self.lock:
                 calls = [each.inner for each in self.root.running if each.inner]
@@ -243,6 +243,10 @@ class Invocation:
                 scope = min(calls, key=lambda call: call.prefix)
         self.check(scope)
         if not scope.returned:
+            text = scope.half_said + text
+            scope.half_said = text[-1] if "\ud800" <= text[-1:] <= "\udbff" else ""
+            units = text.removesuffix(scope.half_said).encode("utf-16", "surrogatepass")
+            data = units.decode("utf-16", "surrogatepass").encode(errors="replace")
             self.output.say(scope if scope.owner else self.key_space(), data)
 
     def check_time_for(self, operation: Operation, held: bool = False) -> None:

@@ -24,6 +24,8 @@ async def translate(
         plain.ClearField(name)
     if plain.HasField("part"):
         del plain.part.spans[:]
+    if plain.HasField("end"):
+        plain.end.turned_away = False
     result = await send(plain) if plain.WhichOneof("action") else pb.RunResult()
     if not item.HasField("awaits"):
         return result

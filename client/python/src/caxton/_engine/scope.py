@@ -53,6 +53,8 @@ class Scope(KeySpace):
     overlapped = False
     # When a wait for the cluster last ended inside it.
     waited_until = 0.0
+    # The first half of a surrogate pair, with which the last streamed text ended.
+    half_said = ""
     ticks: Ticks | None = None
     framework: Framework | None = None
 

@@ -105,8 +105,8 @@ async def record(
                     if interrupted:
                         await state.run._value(_INTERRUPTED, lambda: "true")
                     raise
-                # As for earlier tries, a call that was told to come back later costs nothing.
-                if was_turned_away(error) and classify(error).retry_after is not None:
+                # As for earlier tries, a busy or unreachable provider charges nothing.
+                if was_turned_away(error) and classify(error).turned_away:
                     for budget, unit, _ in call._reserved:
                         call.spent(budget, unit, 0)
                 if (outcome := await recover(error) if recover else None) is None:

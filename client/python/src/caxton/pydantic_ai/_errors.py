@@ -62,8 +62,8 @@ class AgentEffect(Effect):
         self._error, self._retry_after = error, verdict.retry_after if delay is None else delay
         if self._retry_after is not None:
             record["retry_after_millis"] = round(1000 * self._retry_after)
-            if verdict.kind is _failures.Kind.FAILED:
-                self._refund(call)
+        if verdict.kind is _failures.Kind.FAILED and (verdict.turned_away or delay is not None):
+            self._refund(call)
         final = self._tries_max() > 1 and (permanent or self.body.is_final(error))
         failure = describe(error, _FAILED_BY + "the handler: " if final else "")
         result = json.dumps(record, separators=(",", ":")).encode()

@@ -71,7 +71,7 @@ class RunContext:
         """Appends to the text that `Handle.follow` streams. A replay does not repeat it."""
         if not self.id:
             raise RuntimeError("only a task handler can stream output")
-        self._live.say(text.encode(errors="replace"))
+        self._live.say(text)
 
     def continue_as_new(self, input: Any = None) -> Any:
         """Return this from the handler to start it again with this input and an empty history.

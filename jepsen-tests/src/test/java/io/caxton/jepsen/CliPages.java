@@ -116,9 +116,9 @@ final class CliPages {
             .map(one -> (one.equals(command) ? "# " : "## ") + section(one, elsewhere, settings))
             .collect(Collectors.joining());
     return sections
-        + "## Shared options\n\n"
+        + (shared.isEmpty() ? "" : "## Shared options\n\n")
         + list(shared.values().stream())
-        + "See the [common options](README.md#common-options).";
+        + "See the [common and connection options](README.md#common-options).";
   }
 
   private static Stream<OptionSpec> ownOptions(CommandLine command) {

@@ -87,7 +87,14 @@ final class Trial {
     }
     Pass pass = new Pass((LiveRun) run.untyped());
     pass.run.observe(pass);
-    O result = handler.call();
+    O result;
+    try {
+      result = handler.call();
+    } catch (FinalFailure ended) {
+      // A resume retries failures, so the handler may then take another path.
+      forgetPasses();
+      throw ended;
+    }
     pass.run.requireActive();
     Optional<ByteString> next = pass.run.ending().returned(result);
     pass.returned(
@@ -101,11 +108,15 @@ final class Trial {
   /** A continuation has a new history, so it is not compared with the passes before it. */
   private synchronized void continued() {
     continuations++;
+    forgetPasses();
+    lost.clear();
+    replaysLeft = finalReplays;
+  }
+
+  private synchronized void forgetPasses() {
     begun.clear();
     requests.clear();
     results.clear();
-    lost.clear();
-    replaysLeft = finalReplays;
   }
 
   private String named(String key) {
@@ -213,7 +224,7 @@ final class Trial {
         if (++steps != loseResult) {
           return false;
         }
-        interruption = "a lost result of step '" + key + "', which then ran again";
+        interruption = "a lost result of step " + named(key) + ", which then ran again";
         return true;
       }
     }

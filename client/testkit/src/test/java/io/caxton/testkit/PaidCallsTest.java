@@ -21,6 +21,7 @@ import io.caxton.client.run.Budgets;
 import io.caxton.v1.ChangeTasksRequest;
 import io.caxton.v1.TaskChange;
 import java.net.ConnectException;
+import java.net.SocketTimeoutException;
 import java.net.http.HttpHeaders;
 import java.time.Duration;
 import java.util.List;
@@ -287,7 +288,8 @@ class PaidCallsTest extends WorkflowTestBase {
     EffectCall<String> model =
         call ->
             switch (call.number()) {
-              case 1, 2 -> throw new ConnectException("Connection refused");
+              case 4 -> throw new SocketTimeoutException();
+              case 1, 2, 5 -> throw new ConnectException("Connection refused");
               case 3 -> throw new IllegalStateException("This try may have been billed.");
               default -> "done";
             };
@@ -296,6 +298,26 @@ class PaidCallsTest extends WorkflowTestBase {
             .handle(FLOW, (run, input) -> run.effect("model", String.class, policy, model))
             .start());
     assertThat(FLOW.submit(client, "in").result()).isEqualTo("done");
-    assertThat(budget().getSpent()).isEqualTo(20);
+    assertThat(budget().getSpent()).isEqualTo(30);
+  }
+
+  @Test
+  void shouldJoinACharacterThatIsSplitBetweenTwoTexts() {
+    String smile = "a" + Character.toString(0x1f600) + "b";
+    closing(
+        Worker.builder(client)
+            .handle(
+                FLOW,
+                (run, input) -> {
+                  run.step(
+                      "model",
+                      () ->
+                          List.of(input.substring(0, 2), "", input.substring(2)).forEach(run::say));
+                  return "";
+                })
+            .start());
+    StringBuilder text = new StringBuilder();
+    FLOW.submit(client, smile).follow(text::append).join();
+    assertThat(text).hasToString(smile);
   }
 }

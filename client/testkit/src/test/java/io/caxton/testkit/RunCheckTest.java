@@ -96,6 +96,29 @@ class RunCheckTest extends WorkflowTestBase {
   }
 
   @Test
+  void shouldAcceptAnotherPathAfterAResume() {
+    WorkflowHandler<String, String> handler =
+        (run, input) -> {
+          try {
+            return run.effect("pay", String.class, call -> calls.getFirst());
+          } catch (FinalFailure outage) {
+            run.step("alert", () -> {});
+            throw outage;
+          }
+        };
+    caxton
+        .check(FLOW.pauseOnFailure(), handler, "in")
+        .setup(calls::clear)
+        .drive(
+            run -> {
+              soon().until(run::isPaused);
+              note("paid");
+              run.resume();
+            })
+        .verify(result -> assertThat(result).isEqualTo("paid"));
+  }
+
+  @Test
   void shouldInterruptAKeyedMethod() {
     var pay = KeyedAgent.of("wallet", String.class, "").method("pay", String.class, String.class);
     assertFinds(

@@ -51,9 +51,9 @@ final class CallMeasures {
     }
   }
 
-  void becameUnknown(Fleet fleet, RecordedEffect effect) {
+  void becameUnknown(Fleet fleet, RecordedEffect effect, List<Charge> reported) {
     add(fleet, effect.getRunId(), new RunMeasure.OutcomeUnknown());
-    spent(fleet, effect, List.of());
+    spent(fleet, effect, reported);
   }
 
   private void spent(Fleet fleet, RecordedEffect effect, List<Charge> reported) {

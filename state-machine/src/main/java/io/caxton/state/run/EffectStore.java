@@ -215,7 +215,7 @@ final class EffectStore {
       return asItIs(effect);
     }
     if (mayHaveBeenLost(run, effect)) {
-      measures.becameUnknown(fleet, effect);
+      measures.becameUnknown(fleet, effect, List.of());
       return asItIs(
           put(
               fleet,
@@ -288,7 +288,8 @@ final class EffectStore {
       return asItIs(effect);
     }
     if (end.getState() == EffectState.EFFECT_STATE_UNKNOWN) {
-      RecordedEffect unknown = abandon(fleet, effect);
+      boolean refunds = end.getTurnedAway() && replica.progress().hasSafeguards();
+      RecordedEffect unknown = abandon(fleet, effect, refunds ? end.getSpentList() : List.of());
       return asItIs(
           end.getFailure().isEmpty() || !replica.progress().hasSafeguards()
               ? unknown
@@ -361,12 +362,16 @@ final class EffectStore {
 
   /** If it is an intent, nobody will tell its result: all that it reserved counts as spent. */
   RecordedEffect abandon(Fleet fleet, RecordedEffect effect) {
+    return abandon(fleet, effect, List.of());
+  }
+
+  private RecordedEffect abandon(Fleet fleet, RecordedEffect effect, List<Charge> spent) {
     if (!isBegun(effect)) {
       return effect;
     }
-    budgets.settle(fleet, Reservation.ofIntent(effect), List.of(), true);
-    measures.becameUnknown(fleet, effect);
-    return rows.put(fleet, charged(unknown(effect), List.of()).build());
+    budgets.settle(fleet, Reservation.ofIntent(effect), spent, true);
+    measures.becameUnknown(fleet, effect, spent);
+    return rows.put(fleet, charged(unknown(effect), spent).build());
   }
 
   /** Adds what {@link BudgetStore#settle} charged for the reservations to the entry's cost. */

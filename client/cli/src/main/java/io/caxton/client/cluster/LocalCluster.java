@@ -248,7 +248,8 @@ public final class LocalCluster {
 
   /** Refuses what would not start before anything is written. */
   private void checkStart(List<LocalNode> starting, List<String> newOptions) throws IOException {
-    Ports.requireFree(starting, "Free the port, or choose another --base-port.");
+    Ports.requireFree(
+        starting, "Free the port, or choose another with --base-port (--port for 'caxton dev').");
     if (!newOptions.isEmpty()) {
       LocalNode.Answer answer = starting.getFirst().ask("config", file.peers(), file.options());
       if (answer.exitCode() != 0) {

@@ -1,6 +1,7 @@
 package io.caxton.client.agent.effect;
 
 import static io.caxton.v1.EffectState.EFFECT_STATE_FAILED;
+import static io.caxton.v1.EffectState.EFFECT_STATE_UNKNOWN;
 
 import com.google.protobuf.ByteString;
 import io.caxton.client.QuotaExceeded;
@@ -306,18 +307,22 @@ final class Effect {
             || (verdict.kind() == Kind.SUSPECT && isCautious())
             || later.orElse(null) instanceof QuotaExceeded
             || RetryRequests.unreadable(thrown).isPresent();
+    // A busy or unreachable service charges nothing, so an outage must not use up a cap.
+    boolean turnedAway = verdict.kind() == Kind.FAILED && verdict.isTransient();
     if (call instanceof AdapterCall adapter
         && (adapter.neverStarted(thrown)
             || (adapter.isRejection(thrown) && !mayHaveActed && later.isEmpty()))) {
       failed(one, thrown, FAILED_BY + "the tool: ");
     } else if (verdict.kind() != Kind.FINAL && (inDoubt || mayHaveActed)) {
       unknowns++;
-      one.endUnknown();
+      if (inDoubt && turnedAway) {
+        one.refund(policy.charges());
+      }
+      one.endUnknown(inDoubt && turnedAway);
     } else if (later.isPresent()) {
       notMade(one);
     } else {
-      // A busy or unreachable service charges nothing, so an outage must not use up a cap.
-      if (retryAfter.isPresent() || (verdict.kind() == Kind.FAILED && verdict.isTransient())) {
+      if (retryAfter.isPresent() || turnedAway) {
         one.refund(policy.charges());
       }
       failed(

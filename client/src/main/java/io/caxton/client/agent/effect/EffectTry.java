@@ -53,8 +53,8 @@ record EffectTry(Operation operation, int number, Map<List<String>, Charge> used
     end(EFFECT_STATE_FAILED, EndEffect.newBuilder());
   }
 
-  void endUnknown() {
-    end(EFFECT_STATE_UNKNOWN, EndEffect.newBuilder());
+  void endUnknown(boolean turnedAway) {
+    end(EFFECT_STATE_UNKNOWN, EndEffect.newBuilder().setTurnedAway(turnedAway));
   }
 
   void endUnusable(UnusableResult unusable) {

@@ -16,6 +16,9 @@ record OlderCluster(Function<RunItem, RunResult> send) {
     if (plain.hasPart()) {
       plain.getPartBuilder().clearSpans();
     }
+    if (plain.hasEnd()) {
+      plain.getEndBuilder().clearTurnedAway();
+    }
     RunResult.Builder result =
         plain.getActionCase() == RunItem.ActionCase.ACTION_NOT_SET
             ? RunResult.newBuilder()

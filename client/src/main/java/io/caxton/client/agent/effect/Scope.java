@@ -40,6 +40,9 @@ final class Scope {
   /** When a wait for the cluster last ended inside it. */
   long waitedUntilMillis = -Threads.FOREVER;
 
+  /** The first half of a surrogate pair, with which the last streamed text ended. */
+  String halfSaid = "";
+
   boolean returned;
   volatile boolean closed;
 

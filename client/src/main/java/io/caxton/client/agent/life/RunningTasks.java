@@ -168,7 +168,7 @@ final class RunningTasks {
     return 2 * open < places();
   }
 
-  /** Atomic, or the stream could offer the slot of a grant that a renewal is just delivering. */
+  /** The lock keeps the stream from offering the slot of a grant that a renewal is delivering. */
   private synchronized boolean hold(RunningTask run) {
     if (!holdGrant(run)) {
       return false;
