@@ -2,6 +2,7 @@
 
 import asyncio
 import threading
+import time
 import uuid
 from dataclasses import dataclass, field
 from urllib.error import HTTPError
@@ -290,6 +291,37 @@ def test_an_outage_spends_nothing_unlike_a_try_that_may_have_been_billed(app):
     with app.worker():
         (handle := chat.submit_sync()).result_sync()
     assert handle.caps_sync()[0].spent == 40
+
+
+def test_retry_if_gives_an_effect_a_backoff(app):
+    model, _ = failing(rejection(503))
+    times = []
+
+    @app.task
+    def chat(run: SyncRun):
+        def timed(call):
+            times.append(time.monotonic())
+            return model(call)
+
+        run.effect("model", timed, retry_if=caxton.is_transient)
+
+    with app.worker():
+        chat.call_sync()
+    assert times[1] - times[0] > 0.45
+
+
+def test_an_unusable_result_costs_what_was_reported(app):
+    def model(call):
+        call.spent(caxton.CAPS_ONLY, "cents", 7)
+        return "x" * 2_000_000
+
+    @app.task(caps=[caxton.Cap("cents", 40)])
+    def chat(run: SyncRun):
+        run.effect("model", model, charges=[Charge(caxton.CAPS_ONLY, "cents", 10)])
+
+    with app.worker(), pytest.raises(RunFailed, match="unusable"):
+        (handle := chat.submit_sync()).result_sync()
+    assert handle.caps_sync()[0].spent == 7
 
 
 def test_a_character_may_be_split_between_two_texts(app):

@@ -331,7 +331,7 @@ export class Effect {
       this.#unknowns++;
       const turnedAway = inDoubt && kind === Kind.FAILED && wasTurnedAway(error);
       if (turnedAway) this.#refund();
-      return this.#end({ number, state: UNKNOWN, turnedAway });
+      return this.#end({ number, state: UNKNOWN, costKnown: turnedAway });
     }
     if (asksForLater(error)) return this.#notMade(number);
     if (wasTurnedAway(error)) this.#refund();
@@ -355,7 +355,7 @@ export class Effect {
     const { result, failure } = (this.#stored = stored);
     await this.#end(
       failure
-        ? { number, result, state: UNKNOWN, failure }
+        ? { number, result, state: UNKNOWN, failure, costKnown: true }
         : { number, result, state: DONE, settled },
     );
     if (failure) throw this.#unusable(failure);

@@ -272,7 +272,7 @@ class Effect:
             if free:
                 self._refund(call)
             failure = _CANCELLED if self.operation.abandoned else ""
-            await self._end(call, _UNKNOWN, failure=failure, turned_away=free)
+            await self._end(call, _UNKNOWN, failure=failure, cost_known=free)
         elif later:
             await self._not_made(call)
         else:
@@ -296,7 +296,7 @@ class Effect:
             self._stored = await self._type.store(self.live, value)
         except Unusable as unusable:
             failure = describe(unusable.error, UNUSABLE)
-            await self._end(call, _UNKNOWN, failure=failure, result=unusable.kept)
+            await self._end(call, _UNKNOWN, failure=failure, result=unusable.kept, cost_known=True)
             raise _unusable(self._key, failure) from None
         await self._end(call, _DONE, result=self._stored[0], settled=settled)
 

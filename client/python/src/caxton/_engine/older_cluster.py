@@ -25,7 +25,7 @@ async def translate(
     if plain.HasField("part"):
         del plain.part.spans[:]
     if plain.HasField("end"):
-        plain.end.turned_away = False
+        plain.end.cost_known = False
     result = await send(plain) if plain.WhichOneof("action") else pb.RunResult()
     if not item.HasField("awaits"):
         return result

@@ -32,7 +32,8 @@ def tries_for(
             f"unknown option '{min(unknown)}'; use {', '.join(known.__annotations__)}. To pass it "
             f"to the function, write functools.partial(function, {min(unknown)}=...)"
         )
-    get, backoff = options.get, 0.5 if known is StepOptions else 0
+    get = options.get
+    backoff = 0.5 if known is StepOptions or get("retry_if") else 0
     return Tries(
         function, args, get("tries"), get("backoff", backoff), get("timeout"), get("retry_if")
     )

@@ -288,8 +288,8 @@ final class EffectStore {
       return asItIs(effect);
     }
     if (end.getState() == EffectState.EFFECT_STATE_UNKNOWN) {
-      boolean refunds = end.getTurnedAway() && replica.progress().hasSafeguards();
-      RecordedEffect unknown = abandon(fleet, effect, refunds ? end.getSpentList() : List.of());
+      boolean known = end.getCostKnown() && replica.progress().hasSafeguards();
+      RecordedEffect unknown = abandon(fleet, effect, known ? end.getSpentList() : List.of());
       return asItIs(
           end.getFailure().isEmpty() || !replica.progress().hasSafeguards()
               ? unknown

@@ -54,13 +54,16 @@ record EffectTry(Operation operation, int number, Map<List<String>, Charge> used
   }
 
   void endUnknown(boolean turnedAway) {
-    end(EFFECT_STATE_UNKNOWN, EndEffect.newBuilder().setTurnedAway(turnedAway));
+    end(EFFECT_STATE_UNKNOWN, EndEffect.newBuilder().setCostKnown(turnedAway));
   }
 
   void endUnusable(UnusableResult unusable) {
     end(
         EFFECT_STATE_UNKNOWN,
-        EndEffect.newBuilder().setFailure(unusable.getMessage()).setResult(unusable.kept));
+        EndEffect.newBuilder()
+            .setFailure(unusable.getMessage())
+            .setResult(unusable.kept)
+            .setCostKnown(true));
   }
 
   /** Returns the result as it is stored. */

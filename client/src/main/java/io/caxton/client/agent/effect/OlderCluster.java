@@ -17,7 +17,7 @@ record OlderCluster(Function<RunItem, RunResult> send) {
       plain.getPartBuilder().clearSpans();
     }
     if (plain.hasEnd()) {
-      plain.getEndBuilder().clearTurnedAway();
+      plain.getEndBuilder().clearCostKnown();
     }
     RunResult.Builder result =
         plain.getActionCase() == RunItem.ActionCase.ACTION_NOT_SET

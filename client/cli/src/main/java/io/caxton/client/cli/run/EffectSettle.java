@@ -103,6 +103,6 @@ final class EffectSettle extends ClientCommand {
             .thenApply(task -> task.getState() == TaskState.TASK_STATE_DEAD)
             .exceptionally(failure -> false)
             .join();
-    return dead ? "; to continue: caxton dead redrive " + subject : "";
+    return dead ? "; to continue: caxton run resume " + subject : "";
   }
 }
