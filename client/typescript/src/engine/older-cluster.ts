@@ -13,7 +13,7 @@ export async function translate(
   release: (delayMillis: number) => Promise<unknown>,
 ): Promise<pb.RunResult> {
   const part = item.part && { ...item.part, spans: [] };
-  const end = item.end && { ...item.end, costKnown: false };
+  const end = item.end && { ...item.end, costKnown: undefined };
   const result =
     item.key || part || item.spending
       ? await send({ ...item, part, end, awaits: undefined, origin: undefined })
