@@ -14,11 +14,13 @@ PAGE = {"size": 1000}
 
 
 @contextmanager
-def restored(backup, folder):
+def restored(backup, folder, size=1):
     shutil.unpack_archive(backup, folder / "backup")
-    with Cluster(folder, size=1, options=["--bootstrap"]) as cluster:
+    with Cluster(folder, size, options=["--bootstrap"]) as cluster:
         arguments = ["backup", "restore", folder / "backup", "--data-dir", cluster.nodes[0].data]
         subprocess.check_call([os.environ["CAXTON_COMMAND"], *arguments])
+        for node in cluster.nodes[1:]:
+            shutil.copytree(cluster.nodes[0].data, node.data)
         cluster.start()
         yield cluster
 
@@ -47,12 +49,13 @@ class Phase:
         assert not ended, ended
         return self._made_calls()
 
-    def finish(self, names):
+    def finish(self, names, while_waiting=lambda: None):
         """Gives the runs what they wait for. Returns everything that a user could observe."""
         answered = []
         with self._worker("finish") as process:
             # Events arrive one by one, so that runs also replay while some waits are open.
             self._await_idle(process)
+            while_waiting()
             self._signal(names, "go", "3")
             self._http("tasks/cancel", task_ids=["cancelled"])
             self._await_idle(process)

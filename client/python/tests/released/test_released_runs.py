@@ -1,10 +1,14 @@
 """Runs that a release left unfinished end exactly as they would have without an upgrade."""
 
 import json
+import os
+import subprocess
 
 import pytest
 from builds import PROGRAMS, RELEASED, server_command
 from phases import Phase, restored
+
+from caxton.testing._http import post
 
 RELEASES = sorted(file.parent.name for file in RELEASED.glob("*/runs.json"))
 
@@ -65,6 +69,32 @@ def test_workers_finish_them_below_the_current_level(release, program, tmp_path,
         finish = Phase(cluster, program, None, tmp_path / "work").finish(expected["runs"])
 
     assert finish == expected
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("program", PROGRAMS)
+def test_released_workers_outlast_a_rolling_upgrade(release, program, tmp_path, monkeypatch):
+    current = os.environ["CAXTON_COMMAND"]
+    monkeypatch.setenv("CAXTON_COMMAND", str(server_command(release, tmp_path / "server")))
+    expected = recorded(release, program)["finish"]
+
+    def upgrade():
+        level = level_of(cluster)
+        monkeypatch.setenv("CAXTON_COMMAND", current)
+        for node in cluster.nodes:
+            node.kill()
+            cluster.start()
+        addresses = ",".join(cluster.addresses)
+        subprocess.check_call([current, "cluster", "raise-level", "--addresses", addresses])
+        assert level_of(cluster) > level
+
+    with restored(RELEASED / release / "runs.zip", tmp_path, size=3) as cluster:
+        phase = Phase(cluster, program, release, tmp_path / "work")
+        assert phase.finish(expected["runs"], while_waiting=upgrade) == expected
+
+
+def level_of(cluster):
+    return post(cluster.leader().admin_address, "cluster/get-node", {})["feature_level"]
 
 
 def points(calls):
