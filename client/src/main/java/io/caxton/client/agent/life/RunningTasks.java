@@ -168,24 +168,27 @@ final class RunningTasks {
     return 2 * open < places();
   }
 
-  /** The lock keeps the stream from offering the slot of a grant that a renewal is delivering. */
-  private synchronized boolean hold(RunningTask run) {
-    if (!holdGrant(run)) {
+  private boolean hold(RunningTask run) {
+    return hold(run, 1);
+  }
+
+  private boolean hold(RunningTask run, int slots) {
+    if (agent.over() || agent.lease().over(agent.nanoTime())) {
       return false;
     }
-    open++;
+    // The lock keeps the stream from offering the slot of a grant that a renewal is delivering.
+    synchronized (this) {
+      if (settled.containsKey(run.key()) || held.putIfAbsent(run.key(), run) != null) {
+        return false;
+      }
+      open += slots;
+    }
+    agent.watchdog().watchClosely();
     return true;
   }
 
   boolean holdGrant(RunningTask run) {
-    if (agent.over()
-        || agent.lease().over(agent.nanoTime())
-        || settled.containsKey(run.key())
-        || held.putIfAbsent(run.key(), run) != null) {
-      return false;
-    }
-    agent.watchdog().watchClosely();
-    return true;
+    return hold(run, 0);
   }
 
   private void ready(RunningTask run) {
