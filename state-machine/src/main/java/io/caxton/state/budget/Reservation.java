@@ -75,6 +75,13 @@ public record Reservation(List<Charge> charges, List<Charge> capped) {
         .toList();
   }
 
+  /** What each cap is charged for a try that has reported these amounts. */
+  public List<Charge> spentOfCaps(List<Charge> reported) {
+    return capped.stream()
+        .map(share -> share.toBuilder().setAmount(spent(share, reported, true)).build())
+        .toList();
+  }
+
   /** The amounts on stored budgets and caps. */
   List<Charge> onRows() {
     return charges.isEmpty()

@@ -369,9 +369,15 @@ final class EffectStore {
     if (!isBegun(effect)) {
       return effect;
     }
-    budgets.settle(fleet, Reservation.ofIntent(effect), spent, true);
+    Reservation reserved = Reservation.ofIntent(effect);
+    budgets.settle(fleet, reserved, spent, true);
     measures.becameUnknown(fleet, effect, spent);
-    return rows.put(fleet, charged(unknown(effect), spent).build());
+    return rows.put(
+        fleet,
+        charged(unknown(effect), spent)
+            .clearCapped()
+            .addAllCapped(reserved.spentOfCaps(spent))
+            .build());
   }
 
   /** Adds what {@link BudgetStore#settle} charged for the reservations to the entry's cost. */

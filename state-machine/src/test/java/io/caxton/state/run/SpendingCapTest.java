@@ -3,6 +3,7 @@ package io.caxton.state.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.caxton.state.fleet.FleetTable;
+import io.caxton.state.testing.Seeds;
 import io.caxton.state.testing.TestReplica;
 import io.caxton.v1.AnswerQuestionRequest;
 import io.caxton.v1.Budget;
@@ -25,6 +26,7 @@ import io.caxton.v1.SpendingCap;
 import io.caxton.v1.Suspend;
 import io.caxton.v1.TaskState;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -156,6 +158,35 @@ class SpendingCapTest extends RunFixture {
     end("a", cost(9));
     end("a", cost(9));
     assertThat(cap().getSpent()).isEqualTo(9);
+  }
+
+  @Test
+  void shouldChargeEachTryItsLastKnownCost() {
+    start(limit(1_000_000));
+    Seeds.each(
+        SpendingCapTest.class,
+        40,
+        seed -> {
+          Random random = new Random(seed);
+          String key = "k" + seed;
+          long before = cap().getSpent();
+          long reserved = 1 + random.nextLong(20);
+          long reported = random.nextLong(30);
+          long found = random.nextLong(30);
+          boolean known = random.nextBoolean();
+          send(begin(key, cost(reserved)));
+          send(
+              item(key)
+                  .setEnd(
+                      EndEffect.newBuilder()
+                          .setNumber(1)
+                          .setState(EffectState.EFFECT_STATE_UNKNOWN)
+                          .setCostKnown(known)
+                          .addSpent(cost(reported))));
+          assertThat(cap().getSpent() - before).isEqualTo(known ? reported : reserved);
+          end(key, cost(found));
+          assertThat(cap().getSpent() - before).isEqualTo(found);
+        });
   }
 
   @Test

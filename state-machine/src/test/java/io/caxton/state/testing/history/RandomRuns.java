@@ -227,6 +227,9 @@ final class RandomRuns {
               EndEffect.newBuilder()
                   .setNumber(number)
                   .setStateValue(2 + random.nextInt(3))
+                  .setCostKnown(
+                      item.getToken() == 2
+                          && history.state().header().getFeatureLevel() >= FeatureLevel.SAFEGUARDS)
                   .addSpent(charge(5)));
       case 4 -> item.setAsk(question());
       case 5 -> item.setDelegate(group());
