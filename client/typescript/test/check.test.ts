@@ -52,17 +52,33 @@ const pausing = app.task("pausing", { pauseOnFailure: true }, async (run) => {
   await run.step("after", () => 1);
 });
 
+const resuming = {
+  setup: () => (down = true),
+  async drive(handle: { paused(): Promise<boolean>; resume(): Promise<unknown> }) {
+    while (!(await handle.paused()));
+    down = false;
+    await handle.resume();
+  },
+};
+
 test("a paused run fails its check unless drive resumes it", async (t) => {
   const server = await testServer(t);
   await assert.rejects(server.check(pausing), /'pausing' paused on a failure.*bank is down/);
-  await server.check(pausing, undefined, {
-    setup: () => (down = true),
-    async drive(handle) {
-      while (!(await handle.paused()));
-      down = false;
-      await handle.resume();
-    },
-  });
+  await server.check(pausing, undefined, resuming);
+});
+
+const wrapping = app.task("wrapping", { pauseOnFailure: true, attempts: 1 }, async (run) => {
+  try {
+    await run.effect("pay", (call) => (down ? assert.fail("down") : call.idempotencyKey));
+  } catch (cause) {
+    await run.step("alert", () => 1);
+    throw new Error("cannot pay", { cause });
+  }
+  await run.step("after", () => 1);
+});
+
+test("a run that has used up its attempts may take another path after a resume", async (t) => {
+  await (await testServer(t)).check(wrapping, undefined, resuming);
 });
 
 let failures = 0;

@@ -1,7 +1,7 @@
 import type { EffectCall } from "../engine/effect-call.js";
 import type { Invocation, Probe } from "../engine/invocation.js";
 import type { Operation } from "../engine/scope.js";
-import { EffectUnknown, FinalFailure, RetryAfter } from "../errors.js";
+import { EffectUnknown, FinalFailure, HandlerExit, RetryAfter } from "../errors.js";
 import { describe } from "../failures.js";
 import { Latch } from "../latch.js";
 import { pb } from "../protocol/index.js";
@@ -76,7 +76,13 @@ export class Trial {
       },
       effect: (key, body, call) => this.#effect(live, key, body, call),
       returned: (outcome) => {
-        if (outcome instanceof Error && !((outcome as unknown) instanceof FinalFailure)) return;
+        if (outcome instanceof Error && !((outcome as unknown) instanceof FinalFailure)) {
+          // This may be the last attempt, after which a resume retries the recorded failures.
+          passes.failed =
+            !(outcome instanceof RetryAfter || outcome instanceof HandlerExit) &&
+            [...live.history.entries.values()].some(({ failure }) => failure);
+          return;
+        }
         const state = live.commit?.documents?.[0]?.value;
         const result =
           outcome instanceof Error

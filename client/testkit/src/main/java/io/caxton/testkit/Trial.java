@@ -1,5 +1,6 @@
 package io.caxton.testkit;
 
+import com.google.common.base.Throwables;
 import com.google.common.collect.LinkedHashMultiset;
 import com.google.common.collect.Multiset;
 import com.google.protobuf.ByteString;
@@ -90,9 +91,11 @@ final class Trial {
     O result;
     try {
       result = handler.call();
-    } catch (FinalFailure ended) {
+    } catch (Exception ended) {
       // A resume retries failures, so the handler may then take another path.
-      forgetPasses();
+      if (Throwables.getCausalChain(ended).stream().anyMatch(FinalFailure.class::isInstance)) {
+        forgetPasses();
+      }
       throw ended;
     }
     pass.run.requireActive();

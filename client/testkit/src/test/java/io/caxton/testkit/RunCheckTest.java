@@ -18,6 +18,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RunCheckTest extends WorkflowTestBase {
   private RunCheck<String, String> check(WorkflowHandler<String, String> handler) {
@@ -95,19 +97,20 @@ class RunCheckTest extends WorkflowTestBase {
         "declined");
   }
 
-  @Test
-  void shouldAcceptAnotherPathAfterAResume() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldAcceptAnotherPathAfterAResume(boolean wrapped) {
     WorkflowHandler<String, String> handler =
         (run, input) -> {
           try {
             return run.effect("pay", String.class, call -> calls.getFirst());
           } catch (FinalFailure outage) {
             run.step("alert", () -> {});
-            throw outage;
+            throw wrapped ? new IllegalStateException(outage) : outage;
           }
         };
     caxton
-        .check(FLOW.pauseOnFailure(), handler, "in")
+        .check(FLOW.pauseOnFailure().retry(2, Duration.ofMillis(1)), handler, "in")
         .setup(calls::clear)
         .drive(
             run -> {
