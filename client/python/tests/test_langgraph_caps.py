@@ -12,6 +12,7 @@ from langchain_core.messages import AIMessageChunk, HumanMessage
 from langchain_core.outputs import ChatGenerationChunk
 from langgraph.graph import START, MessagesState, StateGraph
 from scripted_chat import ScriptedChat, calling
+from test_paid_calls import rejection
 from waiting import until_suspended
 
 from caxton import CAPS_ONLY, Cap, Charge, RunFailed, current_run
@@ -300,3 +301,19 @@ def test_a_stream_that_stays_open_spends_its_reservation(app):
     graph = serve(app, Cap("tokens", 1000), lambda state: {"messages": [next(stream).text]})
     with app.worker():
         assert spent(graph.submit_sync({"messages": []})) == [10]
+
+
+@pytest.mark.parametrize("chunks", [0, 1])
+def test_a_stream_that_has_begun_is_charged(app, chunks):
+    class Overloaded(ScriptedChat):
+        def _stream(self, *_, **__):
+            yield from [ChatGenerationChunk(message=AIMessageChunk("text"))] * chunks
+            raise rejection(503)
+
+    def node(state):
+        with suppress(OSError):
+            list(Overloaded().stream("[]"))
+
+    graph = serve(app, Cap("tokens", 1000), node)
+    with app.worker():
+        assert spent(graph.submit_sync(calling())) == [10 * chunks]

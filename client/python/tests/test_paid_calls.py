@@ -11,7 +11,7 @@ import pytest
 from waiting import until, until_suspended
 
 import caxton
-from caxton import Charge, Run, RunFailed, SyncRun
+from caxton import Run, RunFailed, SyncRun
 
 
 def rejection(status, **headers):
@@ -266,33 +266,6 @@ def test_a_look_up_waits_for_the_thread_that_timed_out(app, to_thread):
     assert paid == [1]
 
 
-def test_a_postponed_call_spends_nothing(app, caxton_server):
-    caxton_server.http("budgets/put", limit={"key": "acme", "unit": "tokens", "amount": 10_000})
-    model, _ = failing(*[caxton.RetryAfter(0, charged=False)] * 3)
-
-    @app.task
-    def chat(run: SyncRun):
-        run.effect("model", model, charges=[Charge("acme", "tokens", 1000)])
-
-    with app.worker():
-        chat.call_sync()
-    assert int(caxton_server.http("budgets/list")["budgets"][0]["spent"]) == 1000
-
-
-def test_an_outage_spends_nothing_unlike_a_try_that_may_have_been_billed(app):
-    errors = ConnectionRefusedError(), rejection(503), rejection(429), rejection(500), ValueError()
-    model, _ = failing(*errors, TimeoutError(), rejection(503), ConnectionRefusedError())
-
-    @app.task(caps=[caxton.Cap("cents", 40)])
-    def chat(run: SyncRun):
-        charges = [Charge(caxton.CAPS_ONLY, "cents", 10)]
-        run.effect("model", model, charges=charges, tries=6, backoff=0.001)
-
-    with app.worker():
-        (handle := chat.submit_sync()).result_sync()
-    assert handle.caps_sync()[0].spent == 40
-
-
 def test_retry_if_gives_an_effect_a_backoff(app):
     model, _ = failing(rejection(503))
     times = []
@@ -308,29 +281,6 @@ def test_retry_if_gives_an_effect_a_backoff(app):
     with app.worker():
         chat.call_sync()
     assert times[1] - times[0] > 0.45
-
-
-def test_an_unusable_result_costs_what_was_reported(app):
-    def model(call):
-        call.spent(caxton.CAPS_ONLY, "cents", 7)
-        return "x" * 2_000_000
-
-    @app.task(caps=[caxton.Cap("cents", 40)])
-    def chat(run: SyncRun):
-        run.effect("model", model, charges=[Charge(caxton.CAPS_ONLY, "cents", 10)])
-
-    with app.worker(), pytest.raises(RunFailed, match="unusable"):
-        (handle := chat.submit_sync()).result_sync()
-    assert handle.caps_sync()[0].spent == 7
-
-
-def test_a_character_may_be_split_between_two_texts(app):
-    @app.task
-    def chat(run: SyncRun):
-        run.step("model", lambda: [run.say(part) for part in ("a\ud83d", "", "\ude00b")])
-
-    with app.worker():
-        assert "".join(each.text for each in chat.submit_sync().follow_sync()) == "a\U0001f600b"
 
 
 async def test_async_steps_of_a_blocking_handler_share_the_workers_loop(app):

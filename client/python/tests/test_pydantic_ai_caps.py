@@ -59,6 +59,26 @@ def test_an_outage_spends_nothing(app):
     assert (errors, handle.caps_sync()[0].spent) == ([], 7)
 
 
+@pytest.mark.parametrize("chunks", [0, 1])
+def test_a_stream_that_has_begun_is_charged(app, chunks):
+    async def stream(messages, info):
+        for _ in range(chunks):
+            yield "text"
+        raise ModelHTTPError(503, "model")
+
+    durability = CaxtonDurability(model_options={"backoff": 0, "tries": 2})
+    agent = Agent(FunctionModel(stream_function=stream), name="agent", capabilities=[durability])
+
+    @app.task(caps=[Cap("tokens", 1000)])
+    async def chat(run) -> None:
+        async with agent.run_stream("hi") as result:
+            await result.get_output()
+
+    with app.worker(), pytest.raises(RunFailed, match="503"):
+        (handle := chat.submit_sync()).result_sync(30)
+    assert handle.caps_sync()[0].spent == 20 * chunks
+
+
 @pytest.mark.long
 def test_a_charge_in_the_model_options_reports_its_usage(app):
     def respond(messages, info):

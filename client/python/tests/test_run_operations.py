@@ -290,3 +290,12 @@ async def test_a_forgotten_await_does_not_approve(app):
         await handle.answer(await handle.question(), "yes")
         with pytest.raises(RunFailed, match="must be awaited"):
             await handle.result()
+
+
+def test_a_character_may_be_split_between_two_texts(app):
+    @app.task
+    def chat(run):
+        run.step("model", lambda: [run.say(part) for part in ("a\ud83d", "", "\ude00b\ud83d")])
+
+    with app.worker():
+        assert "".join(each.text for each in chat.submit_sync().follow_sync()) == "a\U0001f600b?"

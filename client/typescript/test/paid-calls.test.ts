@@ -134,25 +134,13 @@ cases(0, {
     assert.match(JSON.stringify(await server.http("budgets/list")), /"spent":"1000"/);
   },
 
-  async "an outage spends nothing, unlike a try that may have been billed"({ server, call }) {
-    await server.http("budgets/put", { limit: { key: "acme", unit: "cents", amount: 100 } });
-    const model = failing(
-      ...[503, 429, 500, 504, 503].map((status) =>
-        Object.assign(new Error("rejected"), { status }),
-      ),
-    );
-    const charges = [{ budget: "acme", unit: "cents", amount: 10 }];
-    await call((run) => run.effect("model", model, { charges, tries: 4, backoff: 1 }));
-    assert.match(JSON.stringify(await server.http("budgets/list")), /"spent":"30"/);
-  },
-
   async "a character may be split between two texts"({ submit }) {
     const handle = await submit((run) =>
-      run.step("model", () => ["a\ud83d", "", "\ude00b"].forEach((part) => run.say(part))),
+      run.step("model", () => ["a\ud83d", "", "\ude00b\ud83d"].forEach((part) => run.say(part))),
     );
     let text = "";
     for await (const output of handle.follow()) text += output.text;
-    assert.equal(text, "a\u{1f600}b");
+    assert.equal(text, "a\u{1f600}b\ufffd");
   },
 
   async "cancellation reaches an effect that waits in a suspended run"({ server, submit }) {

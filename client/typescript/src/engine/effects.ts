@@ -327,14 +327,15 @@ export class Effect {
       kind >= (cautious ? Kind.SUSPECT : Kind.UNKNOWN) ||
       error instanceof QuotaExceeded ||
       error instanceof UnreadablePayload;
+    const free = wasTurnedAway(error) && !this.live.output.hasText(`${this.#key}/`);
     if (kind !== Kind.FINAL && (inDoubt || doubtful)) {
       this.#unknowns++;
-      const turnedAway = inDoubt && kind === Kind.FAILED && wasTurnedAway(error);
+      const turnedAway = inDoubt && kind === Kind.FAILED && free;
       if (turnedAway) this.#refund();
       return this.#end({ number, state: UNKNOWN, costKnown: turnedAway });
     }
     if (asksForLater(error)) return this.#notMade(number);
-    if (wasTurnedAway(error)) this.#refund();
+    if (free) this.#refund();
     const final = this.#triesMax > 1 && this.#tries.isFinal(error);
     const failure = describe(error, final ? `${FAILED_BY}the handler: ` : "");
     return this.#end({ number, state: FAILED, failure, result: record(error) });

@@ -102,7 +102,7 @@ export class Invocation {
       this.check(root);
       queueMicrotask(() => process.nextTick(() => (this.isStarting = false)));
       this.outcome = await inCallersTrace(this, () => current.run(root, handler));
-      if (!this.ended.done) output.finish(root);
+      if (!this.ended.done) output.end(root);
     } catch (error) {
       this.outcome =
         error instanceof StrayOperation ? new FinalFailure(error.message) : asError(error);

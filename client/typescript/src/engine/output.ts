@@ -57,6 +57,12 @@ export class OutputWriter {
     this.#flush();
   }
 
+  /** The speaker has returned, so a surrogate that it ended with has no second half. */
+  end(speaker: Speaker & { halfSaid: string }): void {
+    if (speaker.halfSaid) this.say(speaker, speaker.halfSaid);
+    this.finish(speaker);
+  }
+
   /** Takes back what an earlier try said beyond this one. */
   finish({ prefix, said }: Speaker): void {
     const own = this.#said.get(prefix);

@@ -146,7 +146,7 @@ export class Tries {
       operation.inner = undefined;
       calls.delete(operation);
       if (!scope.used) live.longestCallMillis = Math.max(live.longestCallMillis, now() - begun);
-      if (mode !== "look-up" && !scope.incomplete && !scope.closed) live.output.finish(scope);
+      if (mode !== "look-up" && !scope.incomplete && !scope.closed) live.output.end(scope);
       if (scope.used && !scope.closed)
         for (const each of scope.queue.open) live.scheduler.unread(each);
       scope.close(interruption);

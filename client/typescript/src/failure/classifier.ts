@@ -17,6 +17,8 @@ const EARLY_END =
   /^(request ended without|stream ended without producing a (Message|Chat)|missing finish_reason)/;
 const UNDECODABLE = /ERR_BAD_RESPONSE|SyntaxError|Z_(DATA|BUF)_ERROR/;
 
+const CAUSES_MAX = 20;
+
 const FAILED: Classification = { kind: Kind.FAILED, transient: false };
 const NOT_SENT: Classification = { kind: Kind.FAILED, transient: true };
 const SUSPECT: Classification = { kind: Kind.SUSPECT, transient: false };
@@ -35,9 +37,22 @@ export function isTransient(error: unknown): boolean {
   return classify(error).transient;
 }
 
-/** Whether the service was busy or unreachable, so that the try cost nothing. */
-export function wasTurnedAway(error: unknown): boolean {
-  const { kind, retryAfter, transient } = classify(error);
+/** The errors that ended a model's stream after it had begun to respond. */
+export const streamErrors = new WeakSet<object>();
+
+/** Whether the error shows nothing but a busy or unreachable service, which charges nothing. */
+export function wasTurnedAway(error: unknown, depth = CAUSES_MAX): boolean {
+  const verdict = classify(error);
+  if (!isBusy(verdict) || !depth || streamErrors.has(error as object)) return false;
+  const own = judge(error);
+  if (own) return own.status ? isBusy(own) : verdict.kind === Kind.FAILED;
+  const members = membersOf(error);
+  return (members.length ? members : [get(error, "cause")]).every((each) =>
+    wasTurnedAway(each, depth - 1),
+  );
+}
+
+function isBusy({ kind, retryAfter, transient }: Classification): boolean {
   return retryAfter !== undefined || (kind === Kind.FAILED && transient);
 }
 

@@ -1,5 +1,5 @@
 // What an error says about an external call, and how it is stored in a run's history.
 
 export { type Classification, Kind } from "./classification.js";
-export { classify, isTransient, wasTurnedAway } from "./classifier.js";
+export { classify, isTransient, streamErrors, wasTurnedAway } from "./classifier.js";
 export { type Failure, read, record } from "./records.js";

@@ -1,5 +1,6 @@
 // Runs a model or a tool as an effect whose failure reaches the AI SDK as the original error.
 import type { EffectCall } from "../engine/effect-call.js";
+import { current } from "../engine/scope.js";
 import { asksForLater, TRIES_DEFAULT } from "../engine/tries.js";
 import { EffectFailed, EffectUnknown, FinalFailure, HandlerExit, TimeoutError } from "../errors.js";
 import { messageOf } from "../failure/causes.js";
@@ -84,7 +85,7 @@ export async function recordCall(
     } catch (error) {
       inDoubt ||= kind === "tool" && error instanceof EffectUnknown;
       if (!hasFailed(error, call.number)) throw error;
-      if (wasTurnedAway(error)) refund();
+      if (wasTurnedAway(error) && !current.getStore()?.said) refund();
       throw new CallFailed(error, Boolean(signal?.aborted));
     }
     return store(run, value);

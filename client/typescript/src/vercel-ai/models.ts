@@ -6,7 +6,7 @@ import { parse } from "../codec.js";
 import type { EffectCall } from "../engine/effect-call.js";
 import { TRIES_DEFAULT } from "../engine/tries.js";
 import { FinalFailure } from "../errors.js";
-import { isTransient } from "../failure/index.js";
+import { isTransient, streamErrors } from "../failure/index.js";
 import { get } from "../failure/responses.js";
 import { describe, warn } from "../failures.js";
 import { markDenials } from "./approvals.js";
@@ -85,6 +85,8 @@ export function durableModel(
         retriesStream = streams && call.number <= streamRetries;
         const parts: Part[] = [];
         const keepText = async (error: unknown) => {
+          if (parts.some(({ type }) => type !== "stream-start" && type !== "raw"))
+            streamErrors.add(Object(error) as object);
           const end = parts.findLastIndex((part) => part.type === "text-delta" && part.delta) + 1;
           if (end && conversation.signal?.aborted && outlet.attached) {
             const stored = await store(

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { generateText, streamText } from "ai";
+import { generateText, simulateReadableStream, streamText } from "ai";
 import { App, CAPS_ONLY } from "caxton-sdk";
 import { testServer } from "caxton-sdk/testing";
 import { durable } from "caxton-sdk/vercel-ai";
@@ -56,4 +56,25 @@ test("an outage spends nothing, also on the last try", async (t) => {
   const handle = await chat.submit();
   await assert.rejects(handle.result(), /down/);
   assert.equal((await handle.caps())[0]?.spent, 0);
+});
+
+test("a stream that has begun is charged", async (t) => {
+  const app = new App();
+  const model = scripted();
+  model.doStream = () => {
+    const error = Object.assign(new Error("down"), { status: 503 });
+    const chunks = [
+      { type: "reasoning-start", id: "1" } as const,
+      { type: "error", error } as const,
+    ];
+    return Promise.resolve({ stream: simulateReadableStream({ chunks }) });
+  };
+  const chat = app.task("chat", { caps: [{ unit: "tokens", limit: 1000 }] }, async (run) => {
+    const modelOptions = { backoff: 1, tries: 2 };
+    await durable(run, streamText, { modelOptions })({ model, ...loop }).text;
+  });
+  await (await testServer(t)).serve(app);
+  const handle = await chat.submit();
+  await assert.rejects(handle.result(), /No output generated/);
+  assert.equal((await handle.caps())[0]?.spent, 20);
 });

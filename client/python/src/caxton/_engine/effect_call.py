@@ -17,6 +17,8 @@ class EffectCall:
     number: int
     _reserved: Sequence[Charge] = field(default=(), repr=False)
     _spent: dict[tuple[str, str], Message] = field(default_factory=dict, repr=False)
+    # A model has begun to respond, so the try is billed even if it fails.
+    _streamed: bool = field(default=False, repr=False)
 
     def spent(self, budget: str, unit: str, amount: int) -> None:
         """Reports an amount that was used. The sum of the reports replaces the reservation."""

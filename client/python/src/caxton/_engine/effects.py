@@ -268,7 +268,7 @@ class Effect:
             or isinstance(later, QuotaExceeded | UnreadablePayload)
         ):
             self._unknowns += 1
-            free = verdict.kind is Kind.FAILED and verdict.turned_away and in_doubt
+            free = verdict.kind is Kind.FAILED and in_doubt and self._is_free(call, error)
             if free:
                 self._refund(call)
             failure = _CANCELLED if self.operation.abandoned else ""
@@ -276,7 +276,7 @@ class Effect:
         elif later:
             await self._not_made(call)
         else:
-            if verdict.turned_away:
+            if self._is_free(call, error):
                 self._refund(call)
             final = self._tries_max() > 1 and self.body.is_final(error)
             failure = describe(error, _FAILED_BY + "the handler: " if final else "")
@@ -286,6 +286,10 @@ class Effect:
         # A failure without a message is not counted, so the call can run again.
         self._refund(call)
         await self._end(call, _FAILED)
+
+    def _is_free(self, call: EffectCall, error: Exception) -> bool:
+        streamed = call._streamed or self.live.output.has_text(self._key + "/")
+        return not streamed and _failures.was_turned_away(error)
 
     def _refund(self, call: EffectCall) -> None:
         for charge in self.charges:

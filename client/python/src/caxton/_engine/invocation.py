@@ -122,7 +122,7 @@ class Invocation:
             if self.observer:
                 self.observer.returned(result)
             if not self.ended.done:
-                self.output.finish(self.root)
+                self.end_text(self.root)
             return result
         finally:
             await self.finish(self.root)
@@ -248,6 +248,11 @@ class Invocation:
             units = text.removesuffix(scope.half_said).encode("utf-16", "surrogatepass")
             data = units.decode("utf-16", "surrogatepass").encode(errors="replace")
             self.output.say(scope if scope.owner else self.key_space(), data)
+
+    def end_text(self, scope: Scope) -> None:
+        if scope.half_said:
+            self.output.say(scope, scope.half_said.encode(errors="replace"))
+        self.output.finish(scope)
 
     def check_time_for(self, operation: Operation, held: bool = False) -> None:
         """Starts no call that the end of the grace period would cut off."""

@@ -125,7 +125,7 @@ class Tries:
             with live.lock:
                 incomplete, operation.inner = scope.incomplete, None
                 if function is self.function and not incomplete and not scope.closed:
-                    live.output.finish(scope)
+                    live.end_text(scope)
                 scope.close()
             # The attempt ended inside the try, even if the code caught that.
             if incomplete:

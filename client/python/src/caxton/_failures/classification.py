@@ -32,7 +32,7 @@ class Classification:
 
     @property
     def turned_away(self) -> bool:
-        """Whether the service was busy or unreachable, so that the try cost nothing."""
+        """Whether a service was busy or unreachable."""
         return self.retry_after is not None or (self.kind is Kind.FAILED and self.transient)
 
 

@@ -37,6 +37,8 @@ _UNDECODABLE = "(JSON|Unicode)DecodeError|ContentTypeError|APIResponseValidation
 # Clients raise these both before and after connecting, so the cause decides.
 _WRAPPERS = "APIConnectionError|EndpointConnectionError|RequestException|URLError|SSLError"
 
+_CAUSES_MAX = 20
+
 _FAILED = Classification(Kind.FAILED)
 _NOT_SENT = Classification(Kind.FAILED, transient=True)
 _INVALID = Classification(Kind.FAILED)
@@ -55,6 +57,18 @@ def classify(error: BaseException) -> Classification:
 def is_transient(error: BaseException) -> bool:
     """Whether the same call may succeed later, as after a timeout, a 429 or a 503."""
     return classify(error).transient
+
+
+def was_turned_away(error: BaseException, depth: int = _CAUSES_MAX) -> bool:
+    """Whether the error shows nothing but a busy or unreachable service, which charges nothing."""
+    verdict = classify(error)
+    if not verdict.turned_away or not depth:
+        return False
+    if own := _judge(error):
+        return own.turned_away if own.status else verdict.kind is Kind.FAILED
+    # Code that handles a rejection may make a billed call, so `__context__` proves nothing.
+    reasons = members_of(error) or [error.__cause__]
+    return all(each is not None and was_turned_away(each, depth - 1) for each in reasons)
 
 
 def _is_final(error: BaseException) -> bool:

@@ -22,7 +22,7 @@ from caxton._agent_parts import joined, split
 from caxton._engine.effect_call import EffectCall
 from caxton._engine.tries import TRIES_DEFAULT, asks_for_later
 from caxton._environment import allows_lost_changes
-from caxton._failures import Kind, classify
+from caxton._failures import Kind, classify, was_turned_away
 from caxton._log import describe
 from caxton._protocol import Message, pb
 from caxton.errors import EffectFailed, EffectUnknown, FinalFailure, PayloadError
@@ -70,7 +70,7 @@ def may_pass(error: Exception) -> bool:
     return verdict.transient or verdict.kind >= Kind.SUSPECT or verdict.status == 409
 
 
-def was_turned_away(error: Exception) -> bool:
+def may_pass_without_acting(error: Exception) -> bool:
     return may_pass(error) and classify(error).kind is Kind.FAILED
 
 
@@ -106,7 +106,8 @@ async def record(
                         await state.run._value(_INTERRUPTED, lambda: "true")
                     raise
                 # As for earlier tries, a busy or unreachable provider charges nothing.
-                if was_turned_away(error) and classify(error).turned_away:
+                streamed = call._streamed or state.run._live.scope().said
+                if not streamed and may_pass_without_acting(error) and was_turned_away(error):
                     for budget, unit, _ in call._reserved:
                         call.spent(budget, unit, 0)
                 if (outcome := await recover(error) if recover else None) is None:

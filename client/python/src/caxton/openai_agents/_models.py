@@ -19,7 +19,13 @@ from caxton._log import log
 from caxton.charge import Charge, _estimates
 from caxton.errors import EffectFailed
 from caxton.openai_agents import _responses
-from caxton.openai_agents._calls import Record, current_call, may_pass, record, was_turned_away
+from caxton.openai_agents._calls import (
+    Record,
+    current_call,
+    may_pass,
+    may_pass_without_acting,
+    record,
+)
 from caxton.openai_agents._mcp import is_withdrawn
 from caxton.openai_agents._state import State, current, rejection
 
@@ -106,6 +112,7 @@ async def _stream(
         events, final = [], None
         try:
             async for event in start():
+                current_call()._streamed = True
                 events.append(_responses.dump_event(event))
                 if says and event.type == "response.output_text.delta":
                     state.run.say(event.delta)
@@ -152,7 +159,7 @@ async def _record(
     tries = 1 if settings.retry and settings.retry.max_retries is not None else 5
     # A hosted MCP tool acts inside the model call, and gets no idempotency key.
     acts = any(isinstance(tool, HostedMCPTool) for tool in request["tools"])
-    retry_if = was_turned_away if acts else may_pass
+    retry_if = may_pass_without_acting if acts else may_pass
     options = {"tries": tries, "backoff": 1, "retry_if": retry_if, **state.settings.model_options}
     charges = state.settings.charges
     if callable(charges):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from contextlib import suppress
+from traceback import walk_tb
 
 from pydantic_ai import ModelAPIError, ModelHTTPError
 from pydantic_ai.durable_exec import is_non_retryable, model_error_retry_after
@@ -62,12 +63,20 @@ class AgentEffect(Effect):
         self._error, self._retry_after = error, verdict.retry_after if delay is None else delay
         if self._retry_after is not None:
             record["retry_after_millis"] = round(1000 * self._retry_after)
-        if verdict.kind is _failures.Kind.FAILED and (verdict.turned_away or delay is not None):
+        if verdict.kind is _failures.Kind.FAILED and self._is_free(call, error):
             self._refund(call)
         final = self._tries_max() > 1 and (permanent or self.body.is_final(error))
         failure = describe(error, _FAILED_BY + "the handler: " if final else "")
         result = json.dumps(record, separators=(",", ":")).encode()
         await self._end(call, pb.EFFECT_STATE_FAILED, failure=failure, result=result)
+
+    def _is_free(self, call: EffectCall, error: Exception) -> bool:
+        # Every model reads its stream in this method, after the provider has accepted the request.
+        frames = (frame.f_code.co_name for frame, _ in walk_tb(error.__traceback__))
+        if "_get_event_iterator" in frames:
+            return False
+        postponed = isinstance(error, ModelAPIError) and error.retry_after is not None
+        return (postponed and not self.is_tool) or super()._is_free(call, error)
 
 
 def as_original(failure: EffectFailed, model: str | None) -> BaseException:

@@ -159,7 +159,7 @@ class _Meter(BaseCallbackHandler):
 
     def on_llm_error(self, error: BaseException, *, run_id: UUID, **_: Any) -> None:
         if reservation := self._take(run_id):
-            turned_away = _failures.classify(error).turned_away
+            turned_away = not reservation.has_chunks() and _failures.was_turned_away(error)
             spent = dict.fromkeys(reservation.units if turned_away else (), 0)
             run_sync(reservation.report(spent, failed=True))
 

@@ -91,6 +91,9 @@ class Reservation:
     def note_chunk(self) -> None:
         self._last_chunk = time.monotonic()
 
+    def has_chunks(self) -> bool:
+        return self._last_chunk < math.inf
+
     def _new_entry(self) -> Operation:
         entry = Operation(self._scope, _PREFIX + secrets.token_hex(6), pb.ENTRY_KIND_EFFECT)
         # With the first turn, a resume does not take the call for a reaction to a failure.

@@ -3,6 +3,8 @@ package io.caxton.client.langchain4j;
 import dev.langchain4j.model.chat.response.ChatResponse;
 import dev.langchain4j.model.chat.response.PartialResponse;
 import dev.langchain4j.model.chat.response.PartialResponseContext;
+import dev.langchain4j.model.chat.response.PartialThinking;
+import dev.langchain4j.model.chat.response.PartialToolCall;
 import dev.langchain4j.model.chat.response.StreamingChatResponseHandler;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -17,6 +19,7 @@ final class StreamReader implements StreamingChatResponseHandler {
   private final BlockingQueue<Optional<String>> texts = new LinkedBlockingQueue<>();
 
   private final CompletableFuture<ChatResponse> response = new CompletableFuture<>();
+  private volatile boolean begun;
 
   ChatResponse read(Consumer<String> onText) {
     try {
@@ -34,6 +37,7 @@ final class StreamReader implements StreamingChatResponseHandler {
 
   @Override
   public void onPartialResponse(String text) {
+    begun = true;
     texts.add(Optional.of(text));
   }
 
@@ -47,6 +51,16 @@ final class StreamReader implements StreamingChatResponseHandler {
   }
 
   @Override
+  public void onPartialThinking(PartialThinking part) {
+    begun = true;
+  }
+
+  @Override
+  public void onPartialToolCall(PartialToolCall part) {
+    begun = true;
+  }
+
+  @Override
   public void onCompleteResponse(ChatResponse complete) {
     response.complete(complete);
     texts.add(Optional.empty());
@@ -54,6 +68,10 @@ final class StreamReader implements StreamingChatResponseHandler {
 
   @Override
   public void onError(Throwable error) {
+    if (begun) {
+      // With this second error, the try is charged even if the first is a 429 or 503.
+      error.addSuppressed(new IllegalStateException("the model had begun to respond"));
+    }
     response.completeExceptionally(error);
     texts.add(Optional.empty());
   }

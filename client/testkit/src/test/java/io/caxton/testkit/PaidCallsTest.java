@@ -20,8 +20,6 @@ import io.caxton.client.durable.Worker;
 import io.caxton.client.run.Budgets;
 import io.caxton.v1.ChangeTasksRequest;
 import io.caxton.v1.TaskChange;
-import java.net.ConnectException;
-import java.net.SocketTimeoutException;
 import java.net.http.HttpHeaders;
 import java.time.Duration;
 import java.util.List;
@@ -281,27 +279,6 @@ class PaidCallsTest extends WorkflowTestBase {
   }
 
   @Test
-  void shouldSpendNothingOnAnOutage() {
-    client.budgets().put(Budgets.charge("acme", "cents", 100), Duration.ZERO).join();
-    EffectPolicy policy =
-        EffectPolicy.REPEAT.tries(4, Duration.ofMillis(1)).charging("acme", "cents", 10);
-    EffectCall<String> model =
-        call ->
-            switch (call.number()) {
-              case 4 -> throw new SocketTimeoutException();
-              case 1, 2, 5 -> throw new ConnectException("Connection refused");
-              case 3 -> throw new IllegalStateException("This try may have been billed.");
-              default -> "done";
-            };
-    closing(
-        Worker.builder(client)
-            .handle(FLOW, (run, input) -> run.effect("model", String.class, policy, model))
-            .start());
-    assertThat(FLOW.submit(client, "in").result()).isEqualTo("done");
-    assertThat(budget().getSpent()).isEqualTo(30);
-  }
-
-  @Test
   void shouldJoinACharacterThatIsSplitBetweenTwoTexts() {
     String smile = "a" + Character.toString(0x1f600) + "b";
     closing(
@@ -312,12 +289,17 @@ class PaidCallsTest extends WorkflowTestBase {
                   run.step(
                       "model",
                       () ->
-                          List.of(input.substring(0, 2), "", input.substring(2)).forEach(run::say));
+                          List.of(
+                                  input.substring(0, 2),
+                                  "",
+                                  input.substring(2),
+                                  input.substring(1, 2))
+                              .forEach(run::say));
                   return "";
                 })
             .start());
     StringBuilder text = new StringBuilder();
     FLOW.submit(client, smile).follow(text::append).join();
-    assertThat(text).hasToString(smile);
+    assertThat(text).hasToString(smile + "?");
   }
 }

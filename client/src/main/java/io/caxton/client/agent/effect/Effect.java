@@ -1,7 +1,6 @@
 package io.caxton.client.agent.effect;
 
 import static io.caxton.v1.EffectState.EFFECT_STATE_FAILED;
-import static io.caxton.v1.EffectState.EFFECT_STATE_UNKNOWN;
 
 import com.google.protobuf.ByteString;
 import io.caxton.client.QuotaExceeded;
@@ -307,22 +306,22 @@ final class Effect {
             || (verdict.kind() == Kind.SUSPECT && isCautious())
             || later.orElse(null) instanceof QuotaExceeded
             || RetryRequests.unreadable(thrown).isPresent();
-    // A busy or unreachable service charges nothing, so an outage must not use up a cap.
-    boolean turnedAway = verdict.kind() == Kind.FAILED && verdict.isTransient();
+    boolean free = Classifier.wasTurnedAway(thrown) && !live.output.hasText(key);
     if (call instanceof AdapterCall adapter
         && (adapter.neverStarted(thrown)
             || (adapter.isRejection(thrown) && !mayHaveActed && later.isEmpty()))) {
       failed(one, thrown, FAILED_BY + "the tool: ");
     } else if (verdict.kind() != Kind.FINAL && (inDoubt || mayHaveActed)) {
       unknowns++;
-      if (inDoubt && turnedAway) {
+      boolean turnedAway = inDoubt && free && verdict.kind() == Kind.FAILED;
+      if (turnedAway) {
         one.refund(policy.charges());
       }
-      one.endUnknown(inDoubt && turnedAway);
+      one.endUnknown(turnedAway);
     } else if (later.isPresent()) {
       notMade(one);
     } else {
-      if (retryAfter.isPresent() || turnedAway) {
+      if (free) {
         one.refund(policy.charges());
       }
       failed(

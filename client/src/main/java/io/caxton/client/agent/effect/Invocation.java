@@ -123,7 +123,7 @@ final class Invocation {
     finish(root);
     synchronized (lock) {
       if (succeeded && !scheduler.ended.isDone()) {
-        output.finish(root.speaker);
+        output.end(root);
         substitutions.afterThreads(Integer.MAX_VALUE);
       }
       scheduler.holds++;

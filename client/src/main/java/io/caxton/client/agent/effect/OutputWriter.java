@@ -103,6 +103,23 @@ final class OutputWriter {
     }
   }
 
+  /** Whether the latest try of this step or effect has streamed text. */
+  boolean hasText(String key) {
+    synchronized (live.lock) {
+      return !text.of(key + '/').isEmpty() || text.hasNested(key + '/');
+    }
+  }
+
+  /**
+   * The code has returned, so a surrogate that it ended with has no second half. Needs the lock.
+   */
+  void end(Scope scope) {
+    if (!scope.halfSaid.isEmpty()) {
+      add(scope.speaker, ByteString.copyFromUtf8(scope.halfSaid));
+    }
+    finish(scope.speaker);
+  }
+
   void percent(int now) {
     synchronized (live.lock) {
       percent = now;
@@ -129,8 +146,8 @@ final class OutputWriter {
     }
   }
 
-  /** Takes back what an earlier pass said beyond this one. Needs the lock. */
-  void finish(Speaker speaker) {
+  /** Takes back what an earlier pass said beyond this one. */
+  private void finish(Speaker speaker) {
     if (text.of(speaker.prefix).size() > speaker.said) {
       text.takeBack(speaker.prefix, speaker.said);
       flush();

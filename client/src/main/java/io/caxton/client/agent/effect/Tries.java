@@ -183,7 +183,7 @@ final class Tries {
       live.drain.tried(scope, Threads.millis() - begunMillis);
       operation.inner = null;
       if (speaks && !scope.incomplete && !scope.closed) {
-        live.output.finish(scope.speaker);
+        live.output.end(scope);
       }
       scope.close();
       // The attempt ended inside the try, even if the code caught that.

@@ -36,6 +36,10 @@ public final class Classifier {
   // Most of these belong to a package that depends on this one.
   private static final Pattern RECORDED =
       Pattern.compile("io\\.caxton\\..*\\.((Step|Effect|Child)Failed|WaitCancelled|InvalidSignal)");
+  // Reactor and the AWS SDK attach these as notes about the same call.
+  private static final Pattern DIAGNOSTIC =
+      Pattern.compile("^reactor\\.|#block terminated|Request attempt \\d+ failure");
+  private static final int CAUSES_MAX = 20;
 
   private static final Classification FAILED = Classification.of(Kind.FAILED, false);
   private static final Classification NOT_SENT = Classification.of(Kind.FAILED, true);
@@ -58,6 +62,36 @@ public final class Classifier {
   /** Whether the same call may succeed later, as after a timeout, a 429 or a 503. */
   public static boolean isTransient(Throwable error) {
     return classify(error).isTransient();
+  }
+
+  /** Whether the error shows nothing but a busy or unreachable service, which charges nothing. */
+  public static boolean wasTurnedAway(Throwable error) {
+    return wasTurnedAway(error, CAUSES_MAX);
+  }
+
+  private static boolean wasTurnedAway(Throwable error, int depth) {
+    Classification verdict = classify(error);
+    if (!isBusy(verdict)
+        || depth == 0
+        || !Stream.of(error.getSuppressed())
+            .filter(
+                each ->
+                    !DIAGNOSTIC
+                        .matcher(each.getClass().getName() + Responses.messageOf(each))
+                        .find())
+            .allMatch(each -> wasTurnedAway(each, depth - 1))) {
+      return false;
+    }
+    Optional<Classification> own = judge(error);
+    if (own.isEmpty() && !(error instanceof CaxtonException) && !isA(error, UNREACHABLE)) {
+      return wasTurnedAway(error.getCause(), depth - 1);
+    }
+    return verdict.kind() == Kind.FAILED || own.filter(Classifier::isBusy).isPresent();
+  }
+
+  private static boolean isBusy(Classification verdict) {
+    return verdict.retryAfter().isPresent()
+        || (verdict.kind() == Kind.FAILED && verdict.isTransient());
   }
 
   private static boolean isFinal(Throwable error) {
