@@ -1,5 +1,6 @@
 import pytest
 from pydantic_ai import Agent, ModelHTTPError, ModelResponse, RequestUsage, TextPart, ToolCallPart
+from pydantic_ai.exceptions import ModelConnectionError
 from pydantic_ai.models.function import FunctionModel
 
 from caxton import CAPS_ONLY, Cap, Charge, RunFailed
@@ -40,7 +41,9 @@ def test_a_sub_agent_stops_at_the_cap_and_resumes(app, tmp_path):
 
 
 def test_an_outage_spends_nothing(app):
-    errors = [ModelHTTPError(503, "model")] * 3
+    unreachable = ModelConnectionError("model", "down")
+    unreachable.__cause__ = ConnectionRefusedError()
+    errors = [ModelHTTPError(503, "model"), unreachable]
 
     def respond(messages, info):
         if errors:

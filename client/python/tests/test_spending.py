@@ -58,6 +58,7 @@ def test_only_tries_that_were_turned_away_are_free(app):
         ValueError(),
         TimeoutError(),
         rejection(500),
+        rejection(500, retry_after="0"),
         chained(ValueError(), "__context__", rejection(429)),
         chained(rejection(500), "__context__", rejection(429, retry_after="0")),
         group("mixed", [rejection(503), ValueError()]),

@@ -42,9 +42,10 @@ cases(0, {
   },
 
   async "an unusable result costs what was reported"({ server, call }) {
-    await server.http("budgets/put", { limit });
+    await server.http("budgets/put", { limit: { ...limit, key: "large" } });
+    const charges = [{ budget: "large", unit: "cents", amount: 10 }];
     const model = ({ spent }: EffectCall) => {
-      spent("acme", "cents", 7);
+      spent("large", "cents", 7);
       return "x".repeat(2_000_000);
     };
     await assert.rejects(

@@ -327,10 +327,10 @@ export class Effect {
       kind >= (cautious ? Kind.SUSPECT : Kind.UNKNOWN) ||
       error instanceof QuotaExceeded ||
       error instanceof UnreadablePayload;
-    const free = wasTurnedAway(error) && !this.live.output.hasText(`${this.#key}/`);
+    const free = wasTurnedAway(error) && !this.live.output.hasOwnText(`${this.#key}/`);
     if (kind !== Kind.FINAL && (inDoubt || doubtful)) {
       this.#unknowns++;
-      const turnedAway = inDoubt && kind === Kind.FAILED && free;
+      const turnedAway = inDoubt && free;
       if (turnedAway) this.#refund();
       return this.#end({ number, state: UNKNOWN, costKnown: turnedAway });
     }

@@ -43,6 +43,10 @@ export class OutputWriter {
     return this.#within.get(prefix)?.some((text) => text.length) ?? false;
   }
 
+  hasOwnText(prefix: string): boolean {
+    return Boolean(this.#said.get(prefix)?.length);
+  }
+
   say(speaker: Speaker, text: string): void {
     const data = Buffer.from(text);
     let known =

@@ -42,18 +42,14 @@ export const streamErrors = new WeakSet<object>();
 
 /** Whether the error shows nothing but a busy or unreachable service, which charges nothing. */
 export function wasTurnedAway(error: unknown, depth = CAUSES_MAX): boolean {
-  const verdict = classify(error);
-  if (!isBusy(verdict) || !depth || streamErrors.has(error as object)) return false;
-  const own = judge(error);
-  if (own) return own.status ? isBusy(own) : verdict.kind === Kind.FAILED;
+  const { kind, transient } = classify(error);
+  if (kind !== Kind.FAILED || !transient || !depth || streamErrors.has(error as object))
+    return false;
+  if (judge(error)) return true;
   const members = membersOf(error);
   return (members.length ? members : [get(error, "cause")]).every((each) =>
     wasTurnedAway(each, depth - 1),
   );
-}
-
-function isBusy({ kind, retryAfter, transient }: Classification): boolean {
-  return retryAfter !== undefined || (kind === Kind.FAILED && transient);
 }
 
 function membersOf(error: unknown): unknown[] {
@@ -86,7 +82,7 @@ function search(error: unknown, seen: Set<unknown>): Classification | undefined 
 function isWrapper(error: unknown): boolean {
   return (
     text(error, "message") === "fetch failed" ||
-    /ConnectionError|AxiosError|AggregateError/.test(classNames(error).join())
+    /ConnectionError|AxiosError|AggregateError|GatewayResponseError/.test(classNames(error).join())
   );
 }
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { generateText, simulateReadableStream, streamText } from "ai";
+import { createGateway, generateText, simulateReadableStream, streamText } from "ai";
 import { App, CAPS_ONLY } from "caxton-sdk";
 import { testServer } from "caxton-sdk/testing";
 import { durable } from "caxton-sdk/vercel-ai";
@@ -47,14 +47,18 @@ test("a sub-agent stops at its ancestor's cap, and a resume repeats no call", as
 
 test("an outage spends nothing, also on the last try", async (t) => {
   const app = new App();
-  const model = scripted();
-  model.doGenerate = () => Promise.reject(Object.assign(new Error("down"), { status: 503 }));
+  const refused = new TypeError("fetch failed", {
+    cause: Object.assign(new Error("down"), { code: "ECONNREFUSED" }),
+  });
+  const busy = [new Response("{}", { status: 503 })];
+  const fetch = () => (busy.length ? Promise.resolve(busy.pop()!) : Promise.reject(refused));
+  const model = createGateway({ apiKey: "none", baseURL: "http://127.0.0.1", fetch })("some/model");
   const chat = app.task("chat", { caps: [{ unit: "tokens", limit: 1000 }] }, async (run) => {
     await durable(run, generateText, { modelOptions: { backoff: 1 } })({ model, ...loop });
   });
   await (await testServer(t)).serve(app);
   const handle = await chat.submit();
-  await assert.rejects(handle.result(), /down/);
+  await assert.rejects(handle.result(), /Gateway request failed/);
   assert.equal((await handle.caps())[0]?.spent, 0);
 });
 

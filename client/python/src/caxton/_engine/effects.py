@@ -268,7 +268,7 @@ class Effect:
             or isinstance(later, QuotaExceeded | UnreadablePayload)
         ):
             self._unknowns += 1
-            free = verdict.kind is Kind.FAILED and in_doubt and self._is_free(call, error)
+            free = in_doubt and self._is_free(call, error)
             if free:
                 self._refund(call)
             failure = _CANCELLED if self.operation.abandoned else ""
@@ -288,7 +288,7 @@ class Effect:
         await self._end(call, _FAILED)
 
     def _is_free(self, call: EffectCall, error: Exception) -> bool:
-        streamed = call._streamed or self.live.output.has_text(self._key + "/")
+        streamed = call._streamed or self.live.output.has_own_text(self._key + "/")
         return not streamed and _failures.was_turned_away(error)
 
     def _refund(self, call: EffectCall) -> None:

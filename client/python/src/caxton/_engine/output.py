@@ -60,6 +60,9 @@ class OutputWriter:
         with self._lock:
             return any(self._said.get(each) for each in (prefix, *self._nested.get(prefix, ())))
 
+    def has_own_text(self, prefix: str) -> bool:
+        return bool(self._said.get(prefix))
+
     def say(self, space: KeySpace, data: bytes) -> None:
         self.write(space, self.frame(data))
 

@@ -30,11 +30,6 @@ class Classification:
     """The seconds that the service asked the caller to wait."""
     transient: bool = False
 
-    @property
-    def turned_away(self) -> bool:
-        """Whether a service was busy or unreachable."""
-        return self.retry_after is not None or (self.kind is Kind.FAILED and self.transient)
-
 
 def of_status(status: int, retry_after: float | None, message: str) -> Classification:
     match status:

@@ -35,7 +35,7 @@ _LOST_RESPONSE = (
 )
 _UNDECODABLE = "(JSON|Unicode)DecodeError|ContentTypeError|APIResponseValidationError"
 # Clients raise these both before and after connecting, so the cause decides.
-_WRAPPERS = "APIConnectionError|EndpointConnectionError|RequestException|URLError|SSLError"
+_WRAPPERS = "(API|Endpoint|Model)ConnectionError|RequestException|URLError|SSLError"
 
 _CAUSES_MAX = 20
 
@@ -62,10 +62,10 @@ def is_transient(error: BaseException) -> bool:
 def was_turned_away(error: BaseException, depth: int = _CAUSES_MAX) -> bool:
     """Whether the error shows nothing but a busy or unreachable service, which charges nothing."""
     verdict = classify(error)
-    if not verdict.turned_away or not depth:
+    if verdict.kind is not Kind.FAILED or not verdict.transient or not depth:
         return False
-    if own := _judge(error):
-        return own.turned_away if own.status else verdict.kind is Kind.FAILED
+    if _judge(error):
+        return True
     # Code that handles a rejection may make a billed call, so `__context__` proves nothing.
     reasons = members_of(error) or [error.__cause__]
     return all(each is not None and was_turned_away(each, depth - 1) for each in reasons)

@@ -107,7 +107,7 @@ async def record(
                     raise
                 # As for earlier tries, a busy or unreachable provider charges nothing.
                 streamed = call._streamed or state.run._live.scope().said
-                if not streamed and may_pass_without_acting(error) and was_turned_away(error):
+                if not streamed and was_turned_away(error):
                     for budget, unit, _ in call._reserved:
                         call.spent(budget, unit, 0)
                 if (outcome := await recover(error) if recover else None) is None:

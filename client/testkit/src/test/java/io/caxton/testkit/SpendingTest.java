@@ -17,6 +17,9 @@ import java.net.ConnectException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,8 +40,12 @@ class SpendingTest extends WorkflowTestBase {
     return first;
   }
 
-  @Test
-  void shouldChargeAllTriesButThoseThatWereTurnedAway() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldChargeAllTriesButThoseThatWereTurnedAway(boolean pooled) {
+    ExecutorService pool = closing(Executors.newSingleThreadExecutor());
+    // A thread that is started here belongs to no effect.
+    pool.execute(() -> {});
     List<Exception> free =
         List.of(
             new ConnectException(),
@@ -63,7 +70,10 @@ class SpendingTest extends WorkflowTestBase {
                   if (call.number() > 2 * errors.size()) {
                     return "done";
                   }
-                  run.say(call.number() % 2 == 0 ? "" : "text");
+                  CompletableFuture.runAsync(
+                          () -> run.say(call.number() % 2 == 0 ? "" : "text"),
+                          pooled ? pool : Runnable::run)
+                      .join();
                   throw errors.get((call.number() - 1) / 2);
                 }));
     assertThat(budget().getSpent()).isEqualTo(10L * (2 * errors.size() - 2 * free.size() + 1));

@@ -313,7 +313,7 @@ final class Effect {
       failed(one, thrown, FAILED_BY + "the tool: ");
     } else if (verdict.kind() != Kind.FINAL && (inDoubt || mayHaveActed)) {
       unknowns++;
-      boolean turnedAway = inDoubt && free && verdict.kind() == Kind.FAILED;
+      boolean turnedAway = inDoubt && free;
       if (turnedAway) {
         one.refund(policy.charges());
       }

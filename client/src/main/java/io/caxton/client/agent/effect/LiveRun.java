@@ -105,16 +105,8 @@ public final class LiveRun implements Run {
   }
 
   @Override
-  public void say(String part) {
-    OutputWriter output = output();
-    synchronized (live.lock) {
-      Scope scope = live.scope();
-      String text = scope.halfSaid.concat(part);
-      boolean split = !text.isEmpty() && Character.isHighSurrogate(text.charAt(text.length() - 1));
-      int whole = text.length() - (split ? 1 : 0);
-      scope.halfSaid = text.substring(whole);
-      output.say(ByteString.copyFromUtf8(text.substring(0, whole)));
-    }
+  public void say(String text) {
+    output().say(text);
   }
 
   @Override

@@ -4,9 +4,12 @@ import com.google.protobuf.ByteString;
 import io.caxton.v1.Part;
 import io.caxton.v1.RecordedEffect;
 import io.caxton.v1.RunItem;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /** Writes a run's streamed text. Code that runs again is compared with its own earlier text. */
 final class OutputWriter {
@@ -26,6 +29,10 @@ final class OutputWriter {
   private final Invocation live;
   private final OutputText text = new OutputText();
   private final SharedText shared = new SharedText(text);
+
+  /** The surrogates that texts of unknown speakers ended with. */
+  private final Deque<String> foreignHalves = new ArrayDeque<>();
+
   private int percent;
   private long seq;
   private boolean changed;
@@ -44,7 +51,7 @@ final class OutputWriter {
     }
   }
 
-  void say(ByteString data) {
+  void say(String part) {
     synchronized (live.lock) {
       Optional<Scope> scope =
           ThreadScope.current()
@@ -57,11 +64,26 @@ final class OutputWriter {
                           .findFirst()
                           .map(each -> each.inner));
       if (scope.isEmpty()) {
-        sayOnForeignThread(data);
+        boolean completes =
+            !part.isEmpty() && Character.isLowSurrogate(part.charAt(0)) && !foreignHalves.isEmpty();
+        sayOnForeignThread(
+            whole(completes ? foreignHalves.pop() + part : part, foreignHalves::push));
       } else if (!live.isOver(scope.get())) {
-        add(scope.get().speaker, data);
+        Scope own = scope.get();
+        String joined = own.halfSaid.concat(part);
+        own.halfSaid = "";
+        add(own.speaker, whole(joined, half -> own.halfSaid = half));
       }
     }
+  }
+
+  /** Holds back the first half of a surrogate pair, which UTF-8 cannot encode alone. */
+  private static ByteString whole(String part, Consumer<String> holdBack) {
+    int end = part.length();
+    if (end > 0 && Character.isHighSurrogate(part.charAt(end - 1))) {
+      holdBack.accept(part.substring(--end));
+    }
+    return ByteString.copyFromUtf8(part.substring(0, end));
   }
 
   private void sayOnForeignThread(ByteString data) {
@@ -106,7 +128,7 @@ final class OutputWriter {
   /** Whether the latest try of this step or effect has streamed text. */
   boolean hasText(String key) {
     synchronized (live.lock) {
-      return !text.of(key + '/').isEmpty() || text.hasNested(key + '/');
+      return !text.of(key + '/').isEmpty() || shared.mayBelongTo(key);
     }
   }
 

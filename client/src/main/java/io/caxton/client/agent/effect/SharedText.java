@@ -65,6 +65,10 @@ final class SharedText {
     }
   }
 
+  boolean mayBelongTo(String key) {
+    return byOwner.containsKey(Keys.digest(key));
+  }
+
   boolean mayRepeat(ByteString data) {
     return earlier.values().stream().anyMatch(each -> mayContinue(each, data));
   }

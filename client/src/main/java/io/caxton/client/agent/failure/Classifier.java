@@ -71,7 +71,8 @@ public final class Classifier {
 
   private static boolean wasTurnedAway(Throwable error, int depth) {
     Classification verdict = classify(error);
-    if (!isBusy(verdict)
+    if (verdict.kind() != Kind.FAILED
+        || !verdict.isTransient()
         || depth == 0
         || !Stream.of(error.getSuppressed())
             .filter(
@@ -82,16 +83,10 @@ public final class Classifier {
             .allMatch(each -> wasTurnedAway(each, depth - 1))) {
       return false;
     }
-    Optional<Classification> own = judge(error);
-    if (own.isEmpty() && !(error instanceof CaxtonException) && !isA(error, UNREACHABLE)) {
-      return wasTurnedAway(error.getCause(), depth - 1);
-    }
-    return verdict.kind() == Kind.FAILED || own.filter(Classifier::isBusy).isPresent();
-  }
-
-  private static boolean isBusy(Classification verdict) {
-    return verdict.retryAfter().isPresent()
-        || (verdict.kind() == Kind.FAILED && verdict.isTransient());
+    return judge(error).isPresent()
+        || error instanceof CaxtonException
+        || isA(error, UNREACHABLE)
+        || wasTurnedAway(error.getCause(), depth - 1);
   }
 
   private static boolean isFinal(Throwable error) {
