@@ -19,6 +19,34 @@ def test_a_missing_idempotency_key_is_found(app, caxton_server):
         caxton_server.check(order)
 
 
+@pytest.mark.parametrize("keys", ["fixed", "random", "children"])
+def test_each_parallel_effect_loses_its_response_in_any_order(app, caxton_server, keys):
+    order, calls, repeated = [0, 1], [], set()
+
+    def setup():
+        order.reverse()
+        calls.clear()
+
+    async def pay(call, n):
+        while n == order[1] and order[0] not in calls:
+            await asyncio.sleep(0.01)
+        repeated.update({n} & {*calls})
+        calls.append(n)
+
+    @app.task
+    async def child(run: Run, n: int):
+        await run.effect("pay", pay, n)
+
+    @app.task
+    async def parent(run: Run):
+        start, work = (run.call, child) if keys == "children" else (run.effect, pay)
+        prefix = run.id if keys == "random" else "pay"
+        await asyncio.gather(*(start(f"{prefix}-{n}", work, n) for n in range(2)))
+
+    caxton_server.check(parent, setup=setup, invariant=lambda _: True)
+    assert repeated == {0, 1}
+
+
 def test_a_step_that_must_not_repeat_is_found(app, caxton_server):
     charges = []
 

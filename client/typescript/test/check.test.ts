@@ -3,6 +3,7 @@ import { randomUUID } from "node:crypto";
 import { test } from "node:test";
 import { App, KeyedAgent } from "caxton-sdk";
 import { testServer } from "caxton-sdk/testing";
+import { until } from "./until.js";
 
 const app = new App();
 const payments = new Set<string>();
@@ -44,6 +45,28 @@ test("a check names the interruption and the operation", async (t) => {
   await assert.rejects(server.check(addInStep.forKey("a"), true), /'add'.*stored \["a"\]/);
   await assert.rejects(addInStep.call("b", false), /'add' changed the state/);
   await assert.rejects(server.check(stuck, undefined, { timeout: "1s" }), /did not finish/);
+});
+
+test("each parallel effect loses its response, in whatever order they end", async (t) => {
+  const server = await testServer(t);
+  let [first, calls] = [0, [] as number[]];
+  const repeated = new Set<number>();
+  const tool = async (n: number) => {
+    if (n !== first) await until(() => calls.includes(first));
+    if (calls.includes(n)) repeated.add(n);
+    calls.push(n);
+  };
+  const both = new App().task("both", (run, randomKeys: boolean) =>
+    Promise.all(
+      [0, 1].map((n) => run.effect(`${randomKeys ? run.id : "pay"}-${n}`, () => tool(n))),
+    ),
+  );
+  for (const randomKeys of [false, true]) {
+    repeated.clear();
+    const setup = () => ([first, calls] = [1 - first, []]);
+    await server.check(both, randomKeys, { setup, invariant: () => true });
+    assert.equal(repeated.size, 2);
+  }
 });
 
 let down = true;

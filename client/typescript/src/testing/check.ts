@@ -60,16 +60,21 @@ export class Check<Out> {
       for await (const { key, data } of documents.scan(STATES)) states.push({ key, value: data });
       await this.#try(first);
       const keyed = [...first.tasks.values()].some(({ live }) => live.commit);
-      const interrupt = async (kind: Interruption, index?: number) => {
+      const interrupt = async (kind: Interruption, target?: string) => {
         if (keyed) await this.#restore(states);
-        await this.#try(new Trial(kind, index));
+        const trial = new Trial(kind, target);
+        await this.#try(trial);
+        return trial.interruptions > 0;
       };
-      for (const kind of INTERRUPTIONS)
-        for (const index of first.points[kind].keys()) await interrupt(kind, index);
-      if (this.options.repeatSteps === false || !first.points.result.length) return;
+      const interruptEach = async (kind: Interruption) => {
+        for (const names of first.points[kind].values())
+          for (const name of names) if (await interrupt(kind, name)) break;
+      };
+      for (const kind of INTERRUPTIONS) await interruptEach(kind);
+      if (this.options.repeatSteps === false || !first.points.result.size) return;
       // One run repeats all steps. Separate runs are needed only to name the faulty one.
       await interrupt("result").catch(async (error: unknown) => {
-        for (const index of first.points.result.keys()) await interrupt("result", index);
+        await interruptEach("result");
         throw error;
       });
     } finally {

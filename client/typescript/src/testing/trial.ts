@@ -1,3 +1,4 @@
+import { createHash } from "node:crypto";
 import type { EffectCall } from "../engine/effect-call.js";
 import type { Invocation, Probe } from "../engine/invocation.js";
 import type { Operation } from "../engine/scope.js";
@@ -15,12 +16,15 @@ export type Interruption = (typeof INTERRUPTIONS)[number] | "result";
 
 /** Watches one run of a check, with its children, and interrupts it at one point. */
 export class Trial {
-  /** The points that the run has passed. They are chosen by number, because keys can be random. */
-  readonly points: Record<Interruption, string[]> = {
-    end: [],
-    entry: [],
-    response: [],
-    result: [],
+  /**
+   * The names of each point that the run has passed, by which another run finds it again. Keys can
+   * be random and concurrent calls end in any order, so the best name comes first.
+   */
+  readonly points: Record<Interruption, Map<string, string[]>> = {
+    end: new Map(),
+    entry: new Map(),
+    response: new Map(),
+    result: new Map(),
   };
   /** The latest invocation of each task. */
   readonly tasks = new Map<string, { live: Invocation; passes: Passes }>();
@@ -35,12 +39,15 @@ export class Trial {
     repeated: boolean;
     settled?: boolean;
   };
-  #interruptions = 0;
+  interruptions = 0;
+  /** The order in which the operations began. */
+  readonly #positions = new Map<string, number>();
+  readonly #twins = new Map<string, number>();
 
-  /** Without an index, the run is interrupted once at every point of the kind. */
+  /** Without a target, the run is interrupted once at every point of the kind. */
   constructor(
     readonly kind?: Interruption,
-    private readonly index?: number,
+    private readonly target?: string,
   ) {}
 
   readonly probe = (live: Invocation): Probe => {
@@ -63,13 +70,14 @@ export class Trial {
     this.tasks.set(taskId, { live, passes });
     live.scheduler.beforeDelivery = (operation) => {
       const { key, scope } = operation;
-      if (!isInEffect(operation) && this.#reach("entry", live, `a replay after '${key}'`))
+      if (!isInEffect(operation) && this.#reach("entry", live, key, `a replay after '${key}'`))
         live.fail(retry(), scope);
     };
     const steps = new Set<string>();
     this.#loseResults(live, steps);
     return {
       began: (operation, item) => {
+        this.#position(taskId, operation.key);
         if (operation.kind === pb.EntryKind.STEP && !isInEffect(operation))
           steps.add(operation.key);
         if (!operation.scope.owner) report(passes.began(operation, item));
@@ -91,7 +99,7 @@ export class Trial {
         report(passes.returned(state ? `${result} and stored ${String(state)}` : result));
         const last = [...live.root.queue.begun].at(-1);
         // A handler without operations has nothing to replay, and may do its I/O directly.
-        if (last && this.#reach("end", live, `a replay after the last entry '${last}'`))
+        if (last && this.#reach("end", live, last, `a replay after the last entry '${last}'`))
           live.scheduler.fail(retry());
         else passes.failed = outcome instanceof Error;
       },
@@ -102,7 +110,8 @@ export class Trial {
     const send = live.journal.send.bind(live.journal);
     live.journal.send = (item, ...rest) => {
       const succeeded = item.step && !item.step.failure && steps.has(item.key ?? "");
-      return succeeded && this.#reach("result", live, `a lost result of step '${item.key}'`)
+      return succeeded &&
+        this.#reach("result", live, item.key!, `a lost result of step '${item.key}'`)
         ? Promise.reject(retry())
         : send(item, ...rest);
     };
@@ -123,20 +132,38 @@ export class Trial {
     };
     if (this.lost?.taskId === taskId && this.lost.key === key) this.lost.repeated = true;
     const result = await body(Object.defineProperty(call, "idempotencyKey", { get }));
-    if (!this.#reach("response", live, `a lost response of effect '${key}'`)) return result;
+    if (!this.#reach("response", live, key, `a lost response of effect '${key}'`)) return result;
     this.lost = { taskId, key, result, readKey, repeated: false };
     throw Object.assign(retry(), { cause: new EffectUnknown() });
   }
 
+  #position(taskId: string, key: string): number {
+    const id = `${taskId} ${key}`;
+    if (!this.#positions.has(id)) this.#positions.set(id, this.#positions.size);
+    return this.#positions.get(id)!;
+  }
+
   /** Returns whether to interrupt the run here. */
-  #reach(kind: Interruption, { grant }: Invocation, name: string): boolean {
+  #reach(kind: Interruption, { grant }: Invocation, key: string, text: string): boolean {
     const points = this.points[kind];
-    const point = `${grant.taskId} ${name}`;
-    const first = !points.includes(point);
-    if (first) points.push(point);
-    if (kind !== this.kind || points.at(this.index ?? -1) !== point) return false;
-    this.description = `with ${name} in '${grant.queue}'`;
-    return kind === "end" ? this.#interruptions++ < FINAL_REPLAYS : first;
+    const point = `${grant.taskId} ${key}`;
+    const first = !points.has(point);
+    if (first) {
+      const input = createHash("sha256").update(grant.payload).digest("hex");
+      const name = [kind, grant.queue, grant.orderingKey, input, key].join(" ");
+      const twin = this.#twins.get(name) ?? 0;
+      this.#twins.set(name, twin + 1);
+      points.set(point, [
+        `${name} ${twin}`,
+        `begun ${this.#position(grant.taskId, key)}`,
+        `ended ${points.size}`,
+      ]);
+    }
+    if (kind !== this.kind || (this.target && !points.get(point)!.includes(this.target)))
+      return false;
+    this.description = `with ${text} in '${grant.queue}'`;
+    this.interruptions++;
+    return kind === "end" ? this.interruptions <= FINAL_REPLAYS : first;
   }
 }
 

@@ -13,6 +13,7 @@ from caxton._protocol import Message, pb
 from caxton._runtime import Job, in_thread, invoke, spawn
 from caxton.errors import CaxtonError, RunFailed
 from caxton.testing._key_use import watch_keys
+from caxton.testing._points import EVERY, Points
 from caxton.testing._set_order import reordering_sets
 from caxton.testing._trial import Trial
 
@@ -53,22 +54,24 @@ class Check:
 
     async def _try_all(self) -> int:
         await self._try(first := Trial())
-        trials = [
-            *(Trial(replay_after=n) for n in range(len(first.outcomes))),
-            Trial(final_replays=_FINAL_REPLAYS),
-            *(Trial(lose_response=n) for n in range(len(first.effects))),
-        ]
-        for trial in trials:
-            await self._try(trial)
-        if steps := range(len(first.steps) if self.repeat_steps else 0):
+        await self._try_each(first.outcomes, lambda one: Trial(outcomes=one))
+        await self._try(Trial(final_replays=_FINAL_REPLAYS))
+        await self._try_each(first.effects, lambda one: Trial(effects=one))
+        if steps := len(first.steps.names) if self.repeat_steps else 0:
             # One run repeats all steps. Separate runs are needed only to name the faulty one.
             try:
-                await self._try(Trial(lose_results=steps))
+                await self._try(Trial(steps=Points(EVERY)))
             except AssertionError:
-                for n in steps:
-                    await self._try(Trial(lose_results=[n]))
+                await self._try_each(first.steps, lambda one: Trial(steps=one))
                 raise
-        return len(trials) + len(steps)
+        return len(first.outcomes.names) + 1 + len(first.effects.names) + steps
+
+    async def _try_each(self, points: Points, trial_at: Callable[[Points], Trial]) -> None:
+        for names in list(points.names.values()):
+            for name in names:
+                await self._try(trial := trial_at(Points(name)))
+                if trial.interruption:
+                    break
 
     async def _try(self, trial: Trial) -> None:
         if self.setup:
@@ -95,12 +98,12 @@ class Check:
             raise AssertionError(self._describe(trial, error)) from error
 
     def _describe(self, trial: Trial, error: Exception) -> str:
-        text = f"{self.function.name} failed {trial.interruption}: "
+        text = f"{self.function.name} failed {trial.interruption or 'without an interruption'}: "
         if trial.reversed_set:
             text += "a set had another order, as it has in another process, so use sorted(). "
         if trial.divergence:
             return text + trial.divergence
-        if trial.lose_results:
+        if trial.steps.target:
             text += (
                 "the step ran twice. If it changes another system, make it an effect. If only "
                 "your fake cannot answer twice, pass repeat_steps=False. "

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Container, Iterator
+from collections.abc import Iterator
 from dataclasses import dataclass, field
 from datetime import datetime
 from functools import partial
@@ -15,6 +15,7 @@ from caxton._engine.scope import Operation
 from caxton._protocol import Message, pb
 from caxton.errors import EffectUnknown, FinalFailure, PayloadError, RetryAfter
 from caxton.testing._key_use import read_keys
+from caxton.testing._points import Points
 
 # A task, the number of its continuations so far, and a key.
 _Id = tuple[str, int, str]
@@ -28,22 +29,20 @@ _ADVICE = (
 
 @dataclass
 class Trial:
-    # The number of the outcome after which to replay, or of the effect whose response is lost.
-    replay_after: int = -1
-    lose_response: int = -1
-    # The numbers of the steps whose first result is lost.
-    lose_results: Container[int] = ()
+    # Where a replay can follow, a response can be lost, and a step's result can be lost.
+    outcomes: Points = field(default_factory=Points)
+    effects: Points = field(default_factory=Points)
+    steps: Points = field(default_factory=Points)
     final_replays: int = 0
-    interruption: str = "without an interruption"
+    interruption: str = ""
     divergence: str = ""
     repeated: str = ""
     repeated_without_key: bool = False
     reversed_set: bool = False
     # How a person would settle the effect whose response was lost.
     settlement: Message | None = None
-    outcomes: set[_Id] = field(default_factory=set)
-    effects: set[_Id] = field(default_factory=set)
-    steps: set[_Id] = field(default_factory=set)
+    # The order in which the operations began.
+    positions: dict[_Id, int] = field(default_factory=dict)
     passes: dict[str, Pass] = field(default_factory=dict)
     last_event: float = field(default_factory=time.monotonic)
 
@@ -76,18 +75,22 @@ class Pass:
         return reverses
 
     async def _report_or_lose(self, item: Message, after: Any) -> Message:
-        trial, id = self._trial, self._id(item.key)
+        trial = self._trial
         succeeded = item.HasField("step") and not (item.step.value or item.step.failure)
         operation = self.live.scheduler.operations.get(item.key)
-        if succeeded and operation and id not in trial.steps and not _is_in_effect(operation):
-            trial.steps.add(id)
-            if len(trial.steps) - 1 in trial.lose_results:
-                trial.interruption = f"when the result of step {self._name(operation)} was lost"
-                raise RetryAfter(0, charged=False)
+        if (
+            succeeded
+            and operation
+            and not _is_in_effect(operation)
+            and self._reach(trial.steps, operation)
+        ):
+            trial.interruption = f"when the result of step {self._name(operation)} was lost"
+            raise RetryAfter(0, charged=False)
         return await self._report(item, after)
 
     def began(self, operation: Operation, arguments: tuple[Any, ...]) -> None:
         self._trial.last_event = time.monotonic()
+        self._position(operation)
         if arguments and str(getattr(arguments[0], "__module__", "")).startswith("caxton."):
             self._adapted.add(operation.key)
         # A replay skips the code inside finished steps, and a framework skips finished nodes.
@@ -107,21 +110,17 @@ class Pass:
                 self._diverge(f"'{key}' was given {_difference(was, now)}")
 
     def observed(self, operation: Operation) -> None:
-        trial, id = self._trial, self._id(operation.key)
-        if not self.live.scope().owner and id not in trial.outcomes:
-            trial.outcomes.add(id)
-            if len(trial.outcomes) - 1 == trial.replay_after:
-                self._replay(f"after {self._name(operation)}")
+        if not self.live.scope().owner and self._reach(self._trial.outcomes, operation):
+            self._replay(f"after {self._name(operation)}")
 
     def called(self, operation: Operation, result: Any, type: Any, held: bool) -> None:
         trial, id = self._trial, self._id(operation.key)
-        if id in trial.effects:
+        if id in trial.effects.names:
             trial.repeated = self._name(operation)
             if f"{self.live.history.run_id}/{operation.key}" not in read_keys:
                 trial.repeated_without_key |= operation.key not in self._adapted
             return
-        trial.effects.add(id)
-        if len(trial.effects) - 1 == trial.lose_response:
+        if self._reach(trial.effects, operation):
             trial.interruption = f"when the response to {self._name(operation)} was lost"
             if held:
                 data = _codec.encode(result, type, sort=False)
@@ -143,6 +142,15 @@ class Pass:
             self._returns += 1
             self._replay(f"at the end of {self.live.grant.queue}")
         self._continued = self.live.continuation is not None
+
+    def _position(self, operation: Operation) -> int:
+        positions = self._trial.positions
+        return positions.setdefault(self._id(operation.key), len(positions))
+
+    def _reach(self, points: Points, operation: Operation) -> bool:
+        grant = self.live.grant
+        key = grant.queue, grant.ordering_key, hash(grant.payload), self._generation, operation.key
+        return points.reach(self._id(operation.key), key, self._position(operation))
 
     def _id(self, key: str) -> _Id:
         return self.live.grant.task_id, self._generation, key

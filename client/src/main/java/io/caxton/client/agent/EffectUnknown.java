@@ -8,6 +8,10 @@ package io.caxton.client.agent;
 public final class EffectUnknown extends IllegalStateException {
   private static final long serialVersionUID = 1;
 
+  public EffectUnknown(String message) {
+    super(message);
+  }
+
   public EffectUnknown(String message, Throwable cause) {
     super(message, cause);
   }

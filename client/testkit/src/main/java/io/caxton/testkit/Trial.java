@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,8 +27,8 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * One run of a {@link RunCheck}: it injects the interruption, and compares the handler's passes.
@@ -43,43 +44,69 @@ final class Trial {
   /** What the effect whose response was lost has returned. */
   final Map<String, ByteString> lost = new ConcurrentHashMap<>();
 
-  // Operations are chosen by number, from 1, because keys can differ between runs.
-  private final int replayAfter;
-  private final int loseResponse;
-  private final int loseResult;
+  private final String target;
   private final int finalReplays;
 
   // Guarded by this.
-  private final Set<String> observed = new HashSet<>();
+  private final Map<String, List<String>> points = new LinkedHashMap<>();
+  private final Map<String, Integer> positions = new HashMap<>();
+  private final Multiset<String> kinds = LinkedHashMultiset.create();
   private final Multiset<String> calls = LinkedHashMultiset.create();
   private final Set<String> begun = new LinkedHashSet<>();
   private final Map<String, String> requests = new HashMap<>();
   private final List<Object> results = new ArrayList<>();
-  private int steps;
   private int replaysLeft;
   private int continuations;
   private String interruption = "";
   private Optional<String> divergence = Optional.empty();
 
-  private Trial(int replayAfter, int loseResponse, int loseResult, int finalReplays) {
-    this.replayAfter = replayAfter;
-    this.loseResponse = loseResponse;
-    this.loseResult = loseResult;
+  private Trial(String target, int finalReplays) {
+    this.target = target;
     this.finalReplays = finalReplays;
     replaysLeft = finalReplays;
   }
 
   static Trial uninterrupted() {
-    return new Trial(0, 0, 0, 0);
+    return new Trial("", 0);
   }
 
-  /** Returns a trial for each point at which this one could have been interrupted. */
-  synchronized List<Trial> interruptions() {
-    List<Trial> trials = new ArrayList<>(List.of(new Trial(0, 0, 0, FINAL_REPLAYS)));
-    IntStream.rangeClosed(1, observed.size()).forEach(n -> trials.add(new Trial(n, 0, 0, 0)));
-    IntStream.rangeClosed(1, calls.size()).forEach(n -> trials.add(new Trial(0, n, 0, 0)));
-    IntStream.rangeClosed(1, steps).forEach(n -> trials.add(new Trial(0, 0, n, 0)));
-    return trials;
+  /** Runs a trial for each point at which this one could have been interrupted. */
+  void interruptEach(Consumer<Trial> run) {
+    run.accept(new Trial("", FINAL_REPLAYS));
+    for (List<String> names : passedPoints()) {
+      for (String name : names) {
+        Trial trial = new Trial(name, 0);
+        run.accept(trial);
+        if (trial.wasInterrupted()) {
+          break;
+        }
+      }
+    }
+  }
+
+  private synchronized List<List<String>> passedPoints() {
+    return List.copyOf(points.values());
+  }
+
+  private synchronized boolean wasInterrupted() {
+    return !interruption.isEmpty();
+  }
+
+  private int position(String key) {
+    return positions.computeIfAbsent(named(key), unused -> positions.size());
+  }
+
+  /** Returns whether to interrupt the run here. */
+  private boolean reach(String kind, String key) {
+    String point = kind + ' ' + named(key);
+    if (points.containsKey(point)) {
+      return false;
+    }
+    // Keys can be random and concurrent calls end in any order, so the best name comes first.
+    List<String> names =
+        List.of(point, kind + " begun " + position(key), kind + " ended " + kinds.add(kind, 1));
+    points.put(point, names);
+    return names.contains(target);
   }
 
   <O> O pass(DurableRun run, Codec codec, Callable<O> handler) throws Exception {
@@ -171,6 +198,7 @@ final class Trial {
     public void began(String key) {
       synchronized (Trial.this) {
         own.add(key);
+        position(key);
         if (begun.add(key) && !results.isEmpty()) {
           throw diverged("a replay began '" + key + "', which the first pass did not");
         }
@@ -203,7 +231,7 @@ final class Trial {
     @Override
     public void observed(String key) {
       synchronized (Trial.this) {
-        if (observed.add(named(key)) && observed.size() == replayAfter) {
+        if (reach("outcome", key)) {
           throw replay(named(key));
         }
       }
@@ -213,7 +241,7 @@ final class Trial {
     public void called(String key, ByteString result) throws TimeoutException {
       synchronized (Trial.this) {
         calls.add(named(key));
-        if (calls.size() == loseResponse) {
+        if (reach("response", key)) {
           lost.put(key, result);
           interruption = "a lost response of effect " + named(key);
           throw new TimeoutException("the check dropped this response");
@@ -224,7 +252,7 @@ final class Trial {
     @Override
     public boolean losesResult(String key) {
       synchronized (Trial.this) {
-        if (++steps != loseResult) {
+        if (!reach("result", key)) {
           return false;
         }
         interruption = "a lost result of step " + named(key) + ", which then ran again";

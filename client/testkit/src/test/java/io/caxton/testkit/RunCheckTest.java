@@ -3,6 +3,7 @@ package io.caxton.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.caxton.client.agent.EffectCall;
 import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.agent.FinalFailure;
 import io.caxton.client.durable.Ask;
@@ -10,12 +11,15 @@ import io.caxton.client.durable.KeyedAgent;
 import io.caxton.client.durable.WorkflowHandler;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,6 +68,35 @@ class RunCheckTest extends WorkflowTestBase {
         check((run, input) -> run.signal("go", "go", String.class)).timeout(Duration.ofSeconds(1)),
         "Without an interruption",
         "did not end");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldLoseTheResponseOfEachParallelEffectInAnyOrder(boolean randomKeys) {
+    Set<String> repeated = ConcurrentHashMap.newKeySet();
+    Function<String, EffectCall<String>> tool =
+        name ->
+            call -> {
+              // The order changes after the first lost response.
+              String first = repeated.isEmpty() ? "a" : "b";
+              if (!name.equals(first) && call.number() == 1) {
+                soon().until(() -> !calls.isEmpty());
+              }
+              return note(name);
+            };
+    check(
+            (run, input) -> {
+              String prefix = randomKeys ? run.id() : "pay";
+              var a = run.startEffect(prefix + "a", String.class, tool.apply("a"));
+              var b = run.startEffect(prefix + "b", String.class, tool.apply("b"));
+              return a.get() + b.get();
+            })
+        .verify(
+            result ->
+                calls.stream()
+                    .filter(name -> Collections.frequency(calls, name) > 1)
+                    .forEach(repeated::add));
+    assertThat(repeated).containsOnly("a", "b");
   }
 
   @Test

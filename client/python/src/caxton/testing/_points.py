@@ -1,0 +1,24 @@
+"""Finds a point of one run again in another, whose keys and timing may differ."""
+
+from collections import Counter
+from collections.abc import Hashable
+
+EVERY = "every"
+
+
+class Points:
+    """The points of one kind that a run has passed."""
+
+    def __init__(self, target: Hashable = None) -> None:
+        self.target = target
+        # Keys can be random and concurrent calls end in any order, so the best name comes first.
+        self.names: dict[Hashable, tuple[Hashable, ...]] = {}
+        self._twins: Counter[Hashable] = Counter()
+
+    def reach(self, id: Hashable, key: Hashable, position: int) -> bool:
+        """Returns whether to interrupt the run here."""
+        if id in self.names:
+            return False
+        self._twins[key] += 1
+        self.names[id] = (key, self._twins[key]), ("begun", position), ("ended", len(self.names))
+        return self.target == EVERY or self.target in self.names[id]
