@@ -199,6 +199,25 @@ def test_the_timeout_option_is_reported_to_the_model(start):
 
 
 @long
+def test_a_resume_repeats_a_tool_of_an_outage_that_no_model_has_heard_of(start, api):
+    down = [True]
+
+    @function_tool
+    async def pay():
+        if down:
+            raise ConnectionRefusedError
+        return "paid"
+
+    api.script += [None, 401]
+    handle = start(lambda: ask(Agent("clerk", tools=[pay]), calling("pay")))
+    with pytest.raises(RunFailed, match="401"):
+        handle.result_sync(20)
+    down.clear()
+    handle.resume_sync()
+    assert (handle.result_sync(20), len(api.requests)) == ("paid", 3)
+
+
+@long
 def test_a_resume_continues_a_sub_agent_that_failed_with_its_parent(start, api):
     clerk = Agent("clerk", tools=[Agent("helper").as_tool("help", "")])
     api.script += [None, 401, 401]

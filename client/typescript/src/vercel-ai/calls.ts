@@ -12,7 +12,10 @@ import type { CallOptions } from "./options.js";
 import { load, store } from "./values.js";
 
 /** The key of the model call that each error has ended. */
-export const modelErrors = new WeakMap<object, string>();
+const modelErrors = new WeakMap<object, string>();
+
+/** The errors of tools that a resume must not run again. */
+export const keptErrors = new WeakSet<object>();
 
 /** Ends an effect's tries. Its fields are recorded. */
 class CallFailed extends FinalFailure {
@@ -20,15 +23,19 @@ class CallFailed extends FinalFailure {
   readonly markers: string[];
   /** Precedes the message. From it, a resume learns which call of a sub-agent to retry. */
   readonly origin: string;
+  /** Whether a resume may repeat a tool whose error no model has seen. */
+  readonly outage: boolean;
 
   constructor(
     cause: unknown,
     readonly aborted: boolean,
   ) {
-    const key = modelErrors.get(cause as object);
+    const kept = keptErrors.has(cause as object);
+    const key = !kept && modelErrors.get(cause as object);
     const origin = key ? `'${key}' failed: ` : "";
     super(origin + messageOf(cause), { cause });
     this.origin = origin;
+    this.outage = !kept && wasTurnedAway(cause);
     this.name = text(cause, "name") || "Error";
     this.markers = Object.getOwnPropertySymbols(Object(cause))
       .filter((symbol) => Reflect.get(cause as object, symbol) === true)
@@ -102,9 +109,9 @@ export async function recordCall(
       unanswered.length ? new AggregateError([error, ...unanswered]) : error,
       error.cause,
     );
-    // Until the model has seen this error, a resume may continue the sub-agent.
-
-    if (kind === "tool" && error.cause.origin) conversation.unanswered.push(error);
+    // Until the model has seen this error, a resume may continue the sub-agent or repeat the tool.
+    if (kind === "tool" && (error.cause.origin || error.cause.outage))
+      conversation.unanswered.push(error);
     if (kind === "model") modelErrors.set(Object(original) as object, error.key);
     if (error.cause.aborted && kind === "model") throw new ModelAborted("", { cause: original });
     throw original;

@@ -7,7 +7,7 @@ import { FinalFailure } from "../errors.js";
 import { attempt } from "../failure/responses.js";
 import { warn } from "../failures.js";
 import { isContainer, writeJson } from "../json.js";
-import { modelErrors } from "./calls.js";
+import { keptErrors } from "./calls.js";
 import type { Conversation } from "./conversation.js";
 import { isResolver, isUiWriter } from "./fingerprints.js";
 import { Opaque } from "./opaque.js";
@@ -171,7 +171,7 @@ export class Changes {
     } catch (error) {
       writer.stop();
       // A resume must not start this tool again, because its changes would then be made twice.
-      if (writer.hasWritten && writer.hasRivals) modelErrors.delete(error as object);
+      if (writer.hasWritten && writer.hasRivals) keptErrors.add(Object(error) as object);
       throw error;
     } finally {
       writer.stop();

@@ -122,6 +122,27 @@ cases(0, {
     }
   },
 
+  async "a resume repeats the tools of an outage that no model has heard of"({ submit }) {
+    let [broken, paid, mailed] = [true, 0, 0];
+    const model = scripted(
+      ["pay", "mail", "pay"],
+      ({ prompt }) => broken && prompt[1] && Promise.reject(httpError(401)),
+    );
+    const pay = action(() => (broken ? Promise.reject(httpError(503)) : (paid++, "paid")));
+    const mail = action(() => (mailed++, "sent"));
+    const handle = await submit(
+      async () => (await generate({ ...loop, model, tools: { pay, mail } })).text,
+      2,
+    );
+    await assert.rejects(handle.result(), /scripted/);
+    broken = false;
+    await handle.resume();
+    assert.deepEqual(
+      [await handle.result(), paid, mailed],
+      ["text:paid,text:sent,text:paid", 2, 1],
+    );
+  },
+
   async "long: a resume continues the sub-agents of an outage"({ submit }) {
     let [broken, paid] = [true, 0];
     const failing = (tools: string[]) =>

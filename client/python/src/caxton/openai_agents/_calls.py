@@ -112,7 +112,9 @@ async def record(
                         call.spent(budget, unit, 0)
                 if (outcome := await recover(error) if recover else None) is None:
                     raise CallFailed(describe(error)) from error
-                if "_unhandled" in vars(error) and options.get("hold_for") is None:
+                # Until the model has seen this error, a resume may run the tool again.
+                resumable = "_unhandled" in vars(error) or was_turned_away(error)
+                if resumable and options.get("hold_for") is None:
                     text = json.dumps({_FORMAT: 1, **await split(state.run, outcome)})
                     await state.run._value(f"{_REPORTED}-{call.number}", lambda: text)
                     raise CallFailed(describe(error)) from error
