@@ -63,7 +63,7 @@ class AgentEffect(Effect):
         self._error, self._retry_after = error, verdict.retry_after if delay is None else delay
         if self._retry_after is not None:
             record["retry_after_millis"] = round(1000 * self._retry_after)
-        if verdict.kind is _failures.Kind.FAILED and self._is_free(call, error):
+        if self._is_free(call, error):
             self._refund(call)
         final = self._tries_max() > 1 and (permanent or self.body.is_final(error))
         failure = describe(error, _FAILED_BY + "the handler: " if final else "")
@@ -73,7 +73,10 @@ class AgentEffect(Effect):
     def _is_free(self, call: EffectCall, error: Exception) -> bool:
         # Every model reads its stream in this method, after the provider has accepted the request.
         frames = (frame.f_code.co_name for frame, _ in walk_tb(error.__traceback__))
-        if "_get_event_iterator" in frames:
+        if (
+            "_get_event_iterator" in frames
+            or _failures.classify(error).kind is not _failures.Kind.FAILED
+        ):
             return False
         postponed = isinstance(error, ModelAPIError) and error.retry_after is not None
         return (postponed and not self.is_tool) or super()._is_free(call, error)

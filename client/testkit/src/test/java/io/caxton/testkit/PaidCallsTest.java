@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -276,6 +277,34 @@ class PaidCallsTest extends WorkflowTestBase {
 
   private static <T> T quote(DurableRun run, boolean effect, Class<T> type, T value) {
     return effect ? run.effect("quote", type, call -> value) : run.step("quote", type, () -> value);
+  }
+
+  @Test
+  void shouldJoinTheSplitCharactersOfPoolThreads() {
+    String faces = Character.toString(0x1f600) + Character.toString(0x1f914);
+    var pools =
+        List.of(
+            closing(Executors.newSingleThreadExecutor()),
+            closing(Executors.newSingleThreadExecutor()));
+    pools.forEach(pool -> pool.execute(() -> {}));
+    closing(
+        Worker.builder(client)
+            .handle(
+                FLOW,
+                (run, input) ->
+                    run.step(
+                        "models",
+                        String.class,
+                        () -> {
+                          for (int i : List.of(0, 2, 1, 3)) {
+                            pools.get(i / 2).submit(() -> run.say(input.substring(i, i + 1))).get();
+                          }
+                          return "";
+                        }))
+            .start());
+    StringBuilder text = new StringBuilder();
+    FLOW.submit(client, faces).follow(text::append).join();
+    assertThat(text).hasToString(faces);
   }
 
   @Test

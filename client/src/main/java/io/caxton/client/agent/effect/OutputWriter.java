@@ -4,10 +4,10 @@ import com.google.protobuf.ByteString;
 import io.caxton.v1.Part;
 import io.caxton.v1.RecordedEffect;
 import io.caxton.v1.RunItem;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -30,8 +30,8 @@ final class OutputWriter {
   private final OutputText text = new OutputText();
   private final SharedText shared = new SharedText(text);
 
-  /** The surrogates that texts of unknown speakers ended with. */
-  private final Deque<String> foreignHalves = new ArrayDeque<>();
+  /** The surrogates that texts of unknown speakers ended with, by thread. */
+  private final SequencedMap<Long, String> foreignHalves = new LinkedHashMap<>();
 
   private int percent;
   private long seq;
@@ -64,10 +64,11 @@ final class OutputWriter {
                           .findFirst()
                           .map(each -> each.inner));
       if (scope.isEmpty()) {
-        boolean completes =
-            !part.isEmpty() && Character.isLowSurrogate(part.charAt(0)) && !foreignHalves.isEmpty();
+        long thread = Thread.currentThread().threadId();
         sayOnForeignThread(
-            whole(completes ? foreignHalves.pop() + part : part, foreignHalves::push));
+            whole(
+                foreignHalf(thread, part).concat(part),
+                half -> foreignHalves.putLast(thread, half)));
       } else if (!live.isOver(scope.get())) {
         Scope own = scope.get();
         String joined = own.halfSaid.concat(part);
@@ -75,6 +76,15 @@ final class OutputWriter {
         add(own.speaker, whole(joined, half -> own.halfSaid = half));
       }
     }
+  }
+
+  /** A stream can move to another thread of its pool between the halves of a character. */
+  private String foreignHalf(long thread, String next) {
+    if (next.isEmpty() || !Character.isLowSurrogate(next.charAt(0)) || foreignHalves.isEmpty()) {
+      return "";
+    }
+    return foreignHalves.remove(
+        foreignHalves.containsKey(thread) ? thread : foreignHalves.lastEntry().getKey());
   }
 
   /** Holds back the first half of a surrogate pair, which UTF-8 cannot encode alone. */
