@@ -19,7 +19,7 @@ def test_a_missing_idempotency_key_is_found(app, caxton_server):
         caxton_server.check(order)
 
 
-@pytest.mark.parametrize("keys", ["fixed", "random", "children"])
+@pytest.mark.parametrize("keys", ["fixed", "random", "children", "random children"])
 def test_each_parallel_effect_loses_its_response_in_any_order(app, caxton_server, keys):
     order, calls, repeated = [0, 1], [], set()
 
@@ -39,8 +39,8 @@ def test_each_parallel_effect_loses_its_response_in_any_order(app, caxton_server
 
     @app.task
     async def parent(run: Run):
-        start, work = (run.call, child) if keys == "children" else (run.effect, pay)
-        prefix = run.id if keys == "random" else "pay"
+        start, work = (run.call, child) if "children" in keys else (run.effect, pay)
+        prefix = run.id if "random" in keys else "pay"
         await asyncio.gather(*(start(f"{prefix}-{n}", work, n) for n in range(2)))
 
     caxton_server.check(parent, setup=setup, invariant=lambda _: True)

@@ -56,15 +56,20 @@ test("each parallel effect loses its response, in whatever order they end", asyn
     if (calls.includes(n)) repeated.add(n);
     calls.push(n);
   };
-  const both = new App().task("both", (run, randomKeys: boolean) =>
+  const own = new App();
+  const child = own.task("child", (run, n: number) => run.effect("pay", () => tool(n)));
+  const both = own.task("both", (run, kind: string) =>
     Promise.all(
-      [0, 1].map((n) => run.effect(`${randomKeys ? run.id : "pay"}-${n}`, () => tool(n))),
+      [0, 1].map((n) => {
+        const key = `${kind === "fixed" ? "pay" : run.id}-${n}`;
+        return kind === "children" ? run.call(key, child, n) : run.effect(key, () => tool(n));
+      }),
     ),
   );
-  for (const randomKeys of [false, true]) {
+  for (const kind of ["fixed", "random", "children"]) {
     repeated.clear();
     const setup = () => ([first, calls] = [1 - first, []]);
-    await server.check(both, randomKeys, { setup, invariant: () => true });
+    await server.check(both, kind, { setup, invariant: () => true });
     assert.equal(repeated.size, 2);
   }
 });

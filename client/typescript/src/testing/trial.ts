@@ -1,4 +1,3 @@
-import { createHash } from "node:crypto";
 import type { EffectCall } from "../engine/effect-call.js";
 import type { Invocation, Probe } from "../engine/invocation.js";
 import type { Operation } from "../engine/scope.js";
@@ -40,8 +39,8 @@ export class Trial {
     settled?: boolean;
   };
   interruptions = 0;
-  /** The order in which the operations began. */
-  readonly #positions = new Map<string, number>();
+  /** The order in which the operations of each task began. */
+  readonly #positions = new Map<string, Map<string, number>>();
   readonly #twins = new Map<string, number>();
 
   /** Without a target, the run is interrupted once at every point of the kind. */
@@ -138,9 +137,21 @@ export class Trial {
   }
 
   #position(taskId: string, key: string): number {
-    const id = `${taskId} ${key}`;
-    if (!this.#positions.has(id)) this.#positions.set(id, this.#positions.size);
-    return this.#positions.get(id)!;
+    const own = this.#positions.get(taskId) ?? new Map<string, number>();
+    this.#positions.set(taskId, own);
+    if (!own.has(key)) own.set(key, own.size);
+    return own.get(key)!;
+  }
+
+  /** The way from the checked run to this operation, by keys and by positions. */
+  #paths({ taskId, queue }: Invocation["grant"], key: string): string[] {
+    let origin = [queue, queue];
+    for (const [id, { live }] of this.tasks) {
+      if (id === taskId) break;
+      for (const [start, { childId }] of live.history.entries)
+        if (childId === taskId) origin = this.#paths(live.grant, start);
+    }
+    return [`${origin[0]} '${key}'`, `${origin[1]} ${this.#position(taskId, key)}`];
   }
 
   /** Returns whether to interrupt the run here. */
@@ -149,15 +160,12 @@ export class Trial {
     const point = `${grant.taskId} ${key}`;
     const first = !points.has(point);
     if (first) {
-      const input = createHash("sha256").update(grant.payload).digest("hex");
-      const name = [kind, grant.queue, grant.orderingKey, input, key].join(" ");
-      const twin = this.#twins.get(name) ?? 0;
-      this.#twins.set(name, twin + 1);
-      points.set(point, [
-        `${name} ${twin}`,
-        `begun ${this.#position(grant.taskId, key)}`,
-        `ended ${points.size}`,
-      ]);
+      const names = this.#paths(grant, key).map((path) => {
+        const twin = this.#twins.get(kind + path) ?? 0;
+        this.#twins.set(kind + path, twin + 1);
+        return `${path} #${twin}`;
+      });
+      points.set(point, [...names, String(points.size)]);
     }
     if (kind !== this.kind || (this.target && !points.get(point)!.includes(this.target)))
       return false;

@@ -15,10 +15,10 @@ class Points:
         self.names: dict[Hashable, tuple[Hashable, ...]] = {}
         self._twins: Counter[Hashable] = Counter()
 
-    def reach(self, id: Hashable, key: Hashable, position: int) -> bool:
+    def reach(self, id: Hashable, *paths: Hashable) -> bool:
         """Returns whether to interrupt the run here."""
         if id in self.names:
             return False
-        self._twins[key] += 1
-        self.names[id] = (key, self._twins[key]), ("begun", position), ("ended", len(self.names))
+        self._twins.update(paths)
+        self.names[id] = *((path, self._twins[path]) for path in paths), len(self.names)
         return self.target == EVERY or self.target in self.names[id]

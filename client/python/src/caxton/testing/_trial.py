@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from datetime import datetime
 from functools import partial
+from itertools import takewhile
 from typing import Any
 
 from caxton import _codec
@@ -41,8 +42,6 @@ class Trial:
     reversed_set: bool = False
     # How a person would settle the effect whose response was lost.
     settlement: Message | None = None
-    # The order in which the operations began.
-    positions: dict[_Id, int] = field(default_factory=dict)
     passes: dict[str, Pass] = field(default_factory=dict)
     last_event: float = field(default_factory=time.monotonic)
 
@@ -55,6 +54,9 @@ class Trial:
 class Pass:
     def __init__(self, trial: Trial, live: Invocation, earlier: Pass | None) -> None:
         self.live = live
+        # The order in which the operations began.
+        self._positions: dict[_Id, int] = earlier._positions if earlier else {}
+        self._origin: tuple[str, str] | None = earlier._origin if earlier else None
         self._continued: bool = False
         self._generation: int = earlier._generation if earlier else 0
         if earlier and earlier._continued:
@@ -90,7 +92,7 @@ class Pass:
 
     def began(self, operation: Operation, arguments: tuple[Any, ...]) -> None:
         self._trial.last_event = time.monotonic()
-        self._position(operation)
+        self._position(operation.key)
         if arguments and str(getattr(arguments[0], "__module__", "")).startswith("caxton."):
             self._adapted.add(operation.key)
         # A replay skips the code inside finished steps, and a framework skips finished nodes.
@@ -143,14 +145,26 @@ class Pass:
             self._replay(f"at the end of {self.live.grant.queue}")
         self._continued = self.live.continuation is not None
 
-    def _position(self, operation: Operation) -> int:
-        positions = self._trial.positions
-        return positions.setdefault(self._id(operation.key), len(positions))
+    def _position(self, key: str) -> int:
+        return self._positions.setdefault(self._id(key), len(self._positions))
+
+    def _paths(self, key: str) -> tuple[str, str]:
+        """The way from the checked run to this operation, by keys and by positions."""
+        grant = self.live.grant
+        origins = (
+            parent._paths(entry.key)
+            for parent in takewhile(
+                lambda each: each.live.grant.task_id != grant.task_id,
+                list(self._trial.passes.values()),
+            )
+            for entry in list(parent.live.history.entries.values())
+            if entry.child_id == grant.task_id
+        )
+        keys, positions = self._origin = self._origin or next(origins, (grant.queue, grant.queue))
+        return f"{keys} {self._generation}/{key}", f"{positions} {self._position(key)}"
 
     def _reach(self, points: Points, operation: Operation) -> bool:
-        grant = self.live.grant
-        key = grant.queue, grant.ordering_key, hash(grant.payload), self._generation, operation.key
-        return points.reach(self._id(operation.key), key, self._position(operation))
+        return points.reach(self._id(operation.key), *self._paths(operation.key))
 
     def _id(self, key: str) -> _Id:
         return self.live.grant.task_id, self._generation, key
