@@ -2,6 +2,7 @@ package io.caxton.jepsen.checker;
 
 import io.caxton.jepsen.client.RawNode;
 import io.caxton.v1.GetDigestResponse;
+import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +27,7 @@ public final class ReplicaAgreement {
   /**
    * The same at this position or a later one. Without one a node may answer from an old view.
    *
-   * @throws io.grpc.StatusRuntimeException if a node does not come that far
+   * @throws StatusRuntimeException if a node does not come that far
    */
   public static GetDigestResponse check(List<RawNode> nodes, long atLeast) {
     long until = System.nanoTime() + PATIENCE.toNanos();
@@ -34,7 +35,7 @@ public final class ReplicaAgreement {
     while (true) {
       List<GetDigestResponse> answers = new ArrayList<>();
       for (RawNode node : nodes) {
-        answers.add(node.digest(position));
+        answers.add(digest(node, position, until));
       }
       long lowest = answers.stream().mapToLong(GetDigestResponse::getPosition).min().orElseThrow();
       position = answers.stream().mapToLong(GetDigestResponse::getPosition).max().orElseThrow();
@@ -46,6 +47,20 @@ public final class ReplicaAgreement {
         throw new AssertionError("no common position in " + PATIENCE + ": " + answers);
       }
       LockSupport.parkNanos(20_000_000);
+    }
+  }
+
+  /** A node that has just restarted is unavailable until it has caught up with the leader. */
+  private static GetDigestResponse digest(RawNode node, long position, long until) {
+    while (true) {
+      try {
+        return node.digest(position);
+      } catch (StatusRuntimeException e) {
+        if (!e.getMessage().contains("has not caught up") || System.nanoTime() - until > 0) {
+          throw e;
+        }
+        LockSupport.parkNanos(100_000_000);
+      }
     }
   }
 
