@@ -88,10 +88,8 @@ class ContextLog(WatchingLog):
         finally:
             self._compare(own=False)
             self._epoch += not self._callers()
-            if id(changes) in self._running:
-                self._abandoned.add(id(changes))
-            else:
-                self._close(id(changes))
+            self._abandoned.add(id(changes))
+            self._close_when_over(id(changes))
 
     @locked
     def _begin(

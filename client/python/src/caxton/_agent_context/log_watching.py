@@ -41,7 +41,7 @@ class WatchingLog(RestoringLog):
         finally:
             self._running.discard(id(changes))
             if id(changes) in self._abandoned:  # Its record is built first.
-                asyncio.get_running_loop().call_soon(self._close, id(changes))
+                asyncio.get_running_loop().call_soon(self._close_when_over, id(changes))
             owning_calls.set(outer)
 
     @types.coroutine
@@ -84,6 +84,22 @@ class WatchingLog(RestoringLog):
             with suppress(Exception):
                 self._compare(own=False)
             self._steps.remove(0)
+
+    def _close_when_over(self, call: int) -> None:
+        """An effect outlives its caller, and may even begin a try after the caller has left."""
+        if call in self._running or call not in self._abandoned:
+            return
+        effect = self._live.scheduler.operations.get(self._earlier[call].key.rstrip("^"))
+        if not effect or effect not in effect.scope.running:
+            self._close(call)
+            return
+        loop = asyncio.get_running_loop()
+
+        def close_soon() -> None:
+            with suppress(RuntimeError):  # The loop has ended.
+                loop.call_soon_threadsafe(self._close_when_over, call)
+
+        effect.ended.on_done(close_soon)
 
     @locked
     def _close(self, call: int) -> None:

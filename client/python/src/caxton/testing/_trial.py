@@ -127,6 +127,9 @@ class Pass:
             if held:
                 data = _codec.encode(result, type, sort=False)
                 trial.settlement = pb.SettleEffectRequest(subject=id[0], key=id[2], result=data)
+            elif operation.key in self._adapted and vars(self.live).get("context_logs"):
+                # Only a crash loses the result of a whole tool, and it discards the tool's changes.
+                self.live.fail(RetryAfter(0, charged=False), self.live.root)
             raise EffectUnknown("the check discarded this response")
 
     def returned(self, result: object) -> None:

@@ -1,0 +1,57 @@
+"""A tool's changes are made once, wherever its attempt ends."""
+
+import asyncio
+
+import pytest
+from test_agent_restarts import adapter as adapter
+
+from caxton import RetryAfter
+from caxton._engine import pauses
+
+
+def test_a_tool_that_starts_after_its_attempt_has_ended_keeps_its_changes(
+    app, adapter, monkeypatch
+):
+    unwound, until_accepted, calls = asyncio.Event(), pauses.until_accepted, []
+
+    async def end_during_the_intent(live, operation, *args):
+        intent = await until_accepted(live, operation, *args)
+        if "note" in operation.key and not unwound.is_set():
+            live.fail(RetryAfter(0, charged=False), live.root)
+            await unwound.wait()
+        return intent
+
+    monkeypatch.setattr(pauses, "until_accepted", end_during_the_intent)
+
+    @app.task
+    async def job(run):
+        captured, context = [], {"notes": []}
+
+        async def note(n: int):
+            for each in (calls, captured, context["notes"]):
+                each.append(n)
+
+        try:
+            await adapter.fan_out(note, [1], context)
+        finally:
+            unwound.set()
+        return captured, context["notes"]
+
+    with app.worker():
+        assert (job.submit_sync().result_sync(30), calls) == ([[1], [1]], [1])
+
+
+@pytest.mark.long
+def test_parallel_tools_that_append_pass_the_check(app, adapter, caxton_server):
+    @app.task
+    async def job(run):
+        notes = []
+
+        async def note(n: int):
+            await asyncio.sleep(n * 0.01)
+            notes.append(n)
+
+        await adapter.fan_out(note, range(4))
+        return notes
+
+    caxton_server.check(job, invariant=lambda notes: sorted(notes) == [0, 1, 2, 3])
