@@ -138,6 +138,10 @@ export class RetryAfter extends NamedError {
 
   constructor(delay: Duration, reason = "retry requested", { charged = true } = {}) {
     super(reason);
+    if (reason && Object.hasOwn(Object(reason) as object, "charged"))
+      throw new TypeError(
+        "pass the options third, as in new RetryAfter(delay, reason, { charged })",
+      );
     this.delay = checkInteger("the retry delay", millis(delay), 0, millis("365d"));
     this.charged = charged;
   }

@@ -102,7 +102,8 @@ export class Check<Out> {
       }
       await work;
     } catch (cause) {
-      const twice = trial.lost?.repeated ? `'${trial.lost.key}' was called twice, and ` : "";
+      const [lost] = trial.lost;
+      const twice = lost?.repeated ? `'${lost.key}' was called twice, and ` : "";
       const advice = trial.kind === "result" ? REPEATED_STEP : "";
       throw new CheckFailed(`${trial.description}: ${advice}${twice}${asError(cause).message}`, {
         cause,
@@ -139,7 +140,7 @@ export class Check<Out> {
     } catch (cause) {
       throw new Error(`the invariant failed: ${asError(cause).message}`, { cause });
     }
-    if (!invariant && trial.lost?.repeated && !trial.lost.readKey)
+    if (!invariant && trial.lost[0]?.repeated && !trial.lost[0].readKey)
       throw new Error(
         "it does not use call.idempotencyKey. Send the key, or set lookUp or holdFor. If a repeat is harmless, give the check an invariant",
       );
@@ -160,7 +161,8 @@ export class Check<Out> {
         await this.#rejectPaused(trial);
       }
       const resting = state();
-      if (await this.#answer(trial)) continue;
+      const answered = await Promise.all(trial.lost.map((lost) => this.#answer(trial, lost)));
+      if (answered.includes(true)) continue;
       if (resting === false || resting !== last) {
         [last, since] = [resting, now()];
         continue;
@@ -185,11 +187,11 @@ export class Check<Out> {
         throw new Error(`'${queue}' paused on a failure: ${failures.at(-1)?.message}`);
   }
 
-  async #answer({ lost, tasks }: Trial): Promise<boolean> {
-    const live = lost && tasks.get(lost.taskId)?.live;
-    const entry = lost && live?.history.entries.get(lost.key);
+  async #answer({ tasks }: Trial, lost: Trial["lost"][number]): Promise<boolean> {
+    const live = tasks.get(lost.taskId)?.live;
+    const entry = live?.history.entries.get(lost.key);
     // Unlike an answer's note, a settlement has room for any result, but it needs a suspended run.
-    if (!lost || entry?.state !== pb.EffectState.UNKNOWN || !live || !isResting(live)) return false;
+    if (entry?.state !== pb.EffectState.UNKNOWN || !live || !isResting(live)) return false;
     if (lost.settled || !live.budgetLines?.has(`${lost.key}/unknown-${entry.tries}`)) return false;
     try {
       const result = encode(lost.result, `the result of '${lost.key}'`, false);

@@ -29,15 +29,16 @@ export class Trial {
   readonly tasks = new Map<string, { live: Invocation; passes: Passes }>();
   readonly diverged = new Latch<Error>();
   description = "without an interruption";
-  /** The effect whose response was lost. */
-  lost?: {
+  /** The effects whose responses were lost. */
+  readonly lost: {
     taskId: string;
     key: string;
     result: unknown;
     readKey: boolean;
     repeated: boolean;
     settled?: boolean;
-  };
+  }[] = [];
+  #crashed?: Invocation;
   interruptions = 0;
   /** The order in which the operations of each task began. */
   readonly #positions = new Map<string, Map<string, number>>();
@@ -129,10 +130,14 @@ export class Trial {
       readKey = true;
       return idempotencyKey;
     };
-    if (this.lost?.taskId === taskId && this.lost.key === key) this.lost.repeated = true;
+    for (const lost of this.lost) lost.repeated ||= lost.taskId === taskId && lost.key === key;
     const result = await body(Object.defineProperty(call, "idempotencyKey", { get }));
-    if (!this.#reach("response", live, key, `a lost response of effect '${key}'`)) return result;
-    this.lost = { taskId, key, result, readKey, repeated: false };
+    // Only a crash loses the changes of an agent's tool, and with them those that build on them.
+    const changedData = live.history.entries.has(`${key}/changes-${call.number}`);
+    const chosen = this.#reach("response", live, key, `a lost response of effect '${key}'`);
+    if (!chosen && !(changedData && this.#crashed === live)) return result;
+    this.lost.push({ taskId, key, result, readKey, repeated: false });
+    if (changedData) (this.#crashed = live).scheduler.fail(retry());
     throw Object.assign(retry(), { cause: new EffectUnknown() });
   }
 

@@ -193,3 +193,28 @@ test("concurrent agents pass server.check", { skip: !process.env.CAXTON_LONG_TES
       assert.deepEqual([result, keys.size], [["text:paid", "text:text:paid"], 2]),
   });
 });
+
+test(
+  "parallel tools that append pass server.check",
+  { skip: !process.env.CAXTON_LONG_TESTS },
+  async (t) => {
+    const names = ["a", "b", "c", "d"];
+    const task = new App().task("notes", (run) =>
+      callers.run(run, async () => {
+        const notes: string[] = [];
+        const note = (name: string, i: number) =>
+          action(async () => {
+            await new Promise((resolve) => setTimeout(resolve, 3 * i));
+            notes.push(name);
+            return "noted";
+          });
+        const tools = Object.fromEntries(names.map((name, i) => [name, note(name, i)]));
+        await generate({ ...loop, model: scripted(names), tools });
+        return notes;
+      }),
+    );
+    await (
+      await testServer(t)
+    ).check(task, undefined, { invariant: (notes) => assert.deepEqual(notes.toSorted(), names) });
+  },
+);
