@@ -32,13 +32,37 @@ def test_a_tool_that_starts_after_its_attempt_has_ended_keeps_its_changes(
                 each.append(n)
 
         try:
-            await adapter.fan_out(note, [1], context)
+            agent = asyncio.create_task(adapter.fan_out(note, [1], context))
+            await (agent if unwound.is_set() else run.signal("never"))
         finally:
+            agent.cancel()
+            await asyncio.wait([agent])
             unwound.set()
         return captured, context["notes"]
 
     with app.worker():
         assert (job.submit_sync().result_sync(30), calls) == ([[1], [1]], [1])
+
+
+def test_a_tool_does_not_record_what_the_unwinding_handler_changes(app, adapter):
+    @app.task
+    async def job(run):
+        context = {"notes": [], "turns": 0}
+
+        async def note(n: int):
+            if n == 2:
+                run._live.fail(RetryAfter(0, charged=False), run._live.root)
+            await asyncio.sleep(0.05 * n)
+            context["notes"].append(n)
+
+        try:
+            await adapter.fan_out(note, [1, 2], context)
+        finally:
+            context["turns"] += 1
+        return sorted(context["notes"]), context["turns"]
+
+    with app.worker():
+        assert job.submit_sync().result_sync(30) == [[1, 2], 1]
 
 
 @pytest.mark.long

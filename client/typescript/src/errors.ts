@@ -138,7 +138,7 @@ export class RetryAfter extends NamedError {
 
   constructor(delay: Duration, reason = "retry requested", { charged = true } = {}) {
     super(reason);
-    if (reason && Object.hasOwn(Object(reason) as object, "charged"))
+    if (Object.hasOwn(Object(reason) as object, "charged"))
       throw new TypeError(
         "pass the options third, as in new RetryAfter(delay, reason, { charged })",
       );

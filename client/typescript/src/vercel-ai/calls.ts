@@ -97,6 +97,7 @@ export async function recordCall(
     }
     return store(run, value);
   };
+  const key = run.live.scope().prefix + conversation.key(name);
   try {
     const tries = (options.tries ?? TRIES_DEFAULT) + 1;
     return load(
@@ -104,13 +105,17 @@ export async function recordCall(
       await run.effect(conversation.key(name), once, { backoff: 500, ...options, tries }),
     );
   } catch (error) {
+    // A tool outlives its attempt, and would record what the unwinding handler changes.
+    const effect = run.live.scheduler.operations.get(key);
+    if (kind === "tool" && error instanceof HandlerExit && effect?.scope.running.has(effect))
+      await effect.ended.wait(Infinity, effect.stopped);
     if (!(error instanceof EffectFailed && error.cause instanceof CallFailed)) throw error;
     const original = originalOf(
       unanswered.length ? new AggregateError([error, ...unanswered]) : error,
       error.cause,
     );
     // Until the model has seen this error, a resume may continue the sub-agent or repeat the tool.
-    if (kind === "tool" && (error.cause.origin || error.cause.outage))
+    if (kind === "tool" && (error.cause.origin || (error.cause.outage && !held)))
       conversation.unanswered.push(error);
     if (kind === "model") modelErrors.set(Object(original) as object, error.key);
     if (error.cause.aborted && kind === "model") throw new ModelAborted("", { cause: original });

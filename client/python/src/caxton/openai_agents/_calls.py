@@ -35,7 +35,7 @@ _OPTIONS = ("tries", "backoff", "timeout", "retry_if", "hold_for", "charges")
 _FORMAT = "caxton_format"
 # Keeps the doubt about an interrupted try, which the effect's own entry loses in a back-off.
 _INTERRUPTED = "caxton-interrupted"
-# Keeps the outcome of a tool whose sub-agent failed. The effect fails, so a resume can repeat it.
+# Keeps the outcome of a tool that met an outage. The effect fails, so a resume can repeat it.
 _REPORTED = "caxton-failed"
 
 _call: ContextVar[EffectCall | None] = ContextVar("caxton_call", default=None)
@@ -113,7 +113,8 @@ async def record(
                 if (outcome := await recover(error) if recover else None) is None:
                     raise CallFailed(describe(error)) from error
                 # Until the model has seen this error, a resume may run the tool again.
-                resumable = "_unhandled" in vars(error) or was_turned_away(error)
+                outage = was_turned_away(error) and not outcome.get("context")
+                resumable = outage or "_unhandled" in vars(error)
                 if resumable and options.get("hold_for") is None:
                     text = json.dumps({_FORMAT: 1, **await split(state.run, outcome)})
                     await state.run._value(f"{_REPORTED}-{call.number}", lambda: text)
@@ -171,7 +172,7 @@ async def record_with_context(
     earlier = earlier_tries(state.run, state.run._live.key_space().prefix + key)
     with log.call(_recorded_changes(state, key), earlier, captured) as changes:
         lost.begin()
-        outcome = await record(state, key, call, options, recover_watched)
+        outcome = await log.outcome_of(record(state, key, call, options, recover_watched))
         try:
             # The first pass restores nothing, but must fail if a replay would.
             for each in () if allows_lost_changes() else outcome.get("context", ()):
