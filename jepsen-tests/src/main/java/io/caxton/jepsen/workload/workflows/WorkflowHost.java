@@ -50,6 +50,8 @@ public final class WorkflowHost {
     Worker.Builder worker =
         Worker.builder(client)
             .lease(LEASE)
+            // Most runs then replay after a wait, which checks the histories that nodes return.
+            .cachedRuns(1)
             .handle(
                 rounds(prefix),
                 (run, id) -> {
