@@ -129,6 +129,7 @@ def test_a_context_that_holds_its_run_is_released(start):
 def test_changes_to_what_another_task_shares_are_not_recorded():
     def log_of(run_id, value):
         live = SimpleNamespace(history=SimpleNamespace(run_id=run_id))
+        live.scheduler = SimpleNamespace(operations={})
         return context.ContextLog(value, SimpleNamespace(_live=live, fence=1))
 
     cart = Cart()

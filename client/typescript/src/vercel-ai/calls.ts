@@ -1,5 +1,6 @@
 // Runs a model or a tool as an effect whose failure reaches the AI SDK as the original error.
 import type { EffectCall } from "../engine/effect-call.js";
+import type { Invocation } from "../engine/invocation.js";
 import { current } from "../engine/scope.js";
 import { asksForLater, TRIES_DEFAULT } from "../engine/tries.js";
 import { EffectFailed, EffectUnknown, FinalFailure, HandlerExit, TimeoutError } from "../errors.js";
@@ -86,6 +87,7 @@ export async function recordCall(
       throw new CallFailed(signal?.reason ?? reason, Boolean(signal?.aborted));
     }
     previous = call;
+    if (call.number > 1) skipEarlierTries(run.live);
     let value;
     try {
       value = await body(call, signal ? AbortSignal.any([signal, call.signal]) : call.signal);
@@ -121,6 +123,13 @@ export async function recordCall(
     if (error.cause.aborted && kind === "model") throw new ModelAborted("", { cause: original });
     throw original;
   }
+}
+
+/** Each try has records of its own, so this one must not wait to reach those of the others. */
+function skipEarlierTries(live: Invocation): void {
+  const { prefix, queue } = live.scope();
+  for (const { key } of live.history.begunIn(prefix))
+    if (/^(changes|opaque|partial)-\d+$/.test(key.slice(prefix.length))) queue.begun.add(key);
 }
 
 function originalOf(failure: Error, recorded: CallFailed): unknown {

@@ -7,6 +7,7 @@ import { FinalFailure } from "../errors.js";
 import { attempt } from "../failure/responses.js";
 import { warn } from "../failures.js";
 import { isContainer, writeJson } from "../json.js";
+import { Latch } from "../latch.js";
 import { keptErrors } from "./calls.js";
 import type { Conversation } from "./conversation.js";
 import { isResolver, isUiWriter } from "./fingerprints.js";
@@ -30,6 +31,8 @@ interface Pass {
   /** The calls that are running or being replayed, and the keys of the effects that contain them. */
   views: Map<View, { key: string; outer: string }>;
   patches: Patches;
+  /** The tools that have returned with changes, until their results are recorded. */
+  closing: Set<Latch>;
 }
 
 const ADVICE = "Return the data from the tool, or wrap a client, cache or logger in unrecorded()";
@@ -74,6 +77,7 @@ export class Changes {
         open: new Map(),
         views: new Map(),
         patches: new Patches(),
+        closing: new Set(),
       });
     this.#pass = passes.get(live)!;
     this.#roots = new Map([["the context", [...conversation.contexts]]]);
@@ -166,8 +170,11 @@ export class Changes {
     pass.open.set(own, writer);
     writer.watch();
     signal.addEventListener("abort", writer.stop);
+    let returned = false;
     try {
-      return await tool();
+      const result = await tool();
+      returned = true;
+      return result;
     } catch (error) {
       writer.stop();
       // A resume must not start this tool again, because its changes would then be made twice.
@@ -198,10 +205,28 @@ export class Changes {
               targets.some((each) => before.has(each)),
           )
           .map(([other]) => [other, history.known(other).unknowns]);
+        const earlier = [...pass.closing];
+        if (returned) this.#close(signal);
         const stored = await store(run, [time, [...patches.values()], rivals]);
         await run.step(`changes-${number}`, () => stored);
+        // These patches contain the changes of earlier tools, which a crash must then not repeat.
+        for (const each of earlier) await each.wait(Infinity);
       }
     }
+  }
+
+  #close(signal: AbortSignal): void {
+    const { owner, running } = this.conversation.run.live.scope();
+    // Its result would wait for the calls that it has left running, and those for its result.
+    if (running.size || signal.aborted) return;
+    const recorded = new Latch();
+    const end = () => {
+      this.#pass.closing.delete(recorded);
+      recorded.set();
+    };
+    this.#pass.closing.add(recorded);
+    signal.addEventListener("abort", end);
+    void owner!.ended.wait(Infinity).then(end);
   }
 
   restore(): void {

@@ -1,17 +1,61 @@
 import assert from "node:assert/strict";
+import { generateText } from "ai";
 import { RetryAfter } from "caxton-sdk";
 import { action, loop, scripted } from "../scripted-ai.js";
 import { cases, gate } from "../serving.js";
 import { until } from "../until.js";
-import { generate } from "./fixtures.js";
+import { generate, wrap } from "./fixtures.js";
 
 interface Internals {
-  live: { scheduler: { fail(error: Error): void } };
+  live: {
+    history: { entries: Map<string, { key: string; outcome: number }> };
+    scheduler: { fail(error: Error): void };
+  };
 }
 
 const started = gate();
 
 cases(0, {
+  async "a result is recorded after those whose changes it contains"({ call }) {
+    const order = await call(async (run) => {
+      const notes: string[] = [];
+      // A large result takes several writes.
+      const large = action(() => (notes.push("large"), "x".repeat(3_000_000)));
+      const small = action(async () => (await until(() => notes.length), notes.push("small")));
+      await generate({
+        ...loop,
+        stopWhen: () => true,
+        model: scripted(["large", "small"]),
+        tools: { large, small },
+      });
+      return [...(run as unknown as Internals).live.history.entries.values()]
+        .sort((a, b) => a.outcome - b.outcome)
+        .flatMap(({ key }) => /^agent-1\/(large|small)[^/]*$/.exec(key)?.[1] ?? []);
+    });
+    assert.deepEqual(order, ["large", "small"]);
+  },
+
+  async "a try does not wait for the records of earlier tries"({ call }) {
+    const result = await call(async () => {
+      const notes: number[] = [];
+      const flaky = action(async () => {
+        await new Promise((resolve) => setTimeout(resolve, 5));
+        if (notes.push(1) < 3) throw new Error("down");
+        return "done";
+      });
+      // That wait would last five seconds, and so end in this timeout.
+      const toolOptions = { tries: 3, backoff: 0, timeout: "4s" } as const;
+      return (
+        await wrap(generateText, { toolOptions })({
+          ...loop,
+          model: scripted(["flaky"]),
+          tools: { flaky },
+        })
+      ).text;
+    });
+    assert.equal(result, "text:done");
+  },
+
   async "tools that outlive their attempt record their own changes, and only those"({ call }) {
     const result = await call(async (run) => {
       const state = { busy: false, seen: 0, turns: 0 };
