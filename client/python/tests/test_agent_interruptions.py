@@ -5,7 +5,7 @@ import asyncio
 import pytest
 from test_agent_restarts import adapter as adapter
 
-from caxton import RetryAfter
+from caxton import RetryAfter, RunFailed
 from caxton._engine import pauses
 
 
@@ -63,6 +63,25 @@ def test_a_tool_does_not_record_what_the_unwinding_handler_changes(app, adapter)
 
     with app.worker():
         assert job.submit_sync().result_sync(30) == [[1, 2], 1]
+
+
+def test_a_waiting_tool_of_a_sub_agent_does_not_keep_its_attempt_from_ending(app, adapter):
+    @app.task
+    async def job(run):
+        context = {"notes": []}
+
+        async def inner(n: int):
+            if n == 1:
+                await run.signal("never")
+            await run.effect("large", lambda call: "x" * 2_000_000)
+
+        async def outer(n: int):
+            await adapter.fan_out(inner, [1, 2], context)
+
+        await adapter.fan_out(outer, [0], context)
+
+    with app.worker(), pytest.raises(RunFailed, match="unusable"):
+        job.submit_sync().result_sync(20)
 
 
 @pytest.mark.long

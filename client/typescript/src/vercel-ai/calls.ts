@@ -110,7 +110,7 @@ export async function recordCall(
     // A tool outlives its attempt, and would record what the unwinding handler changes.
     const effect = run.live.scheduler.operations.get(key);
     if (kind === "tool" && error instanceof HandlerExit && effect?.scope.running.has(effect))
-      await effect.ended.wait(Infinity, effect.stopped);
+      await run.live.until(effect.scope, effect.ended);
     if (!(error instanceof EffectFailed && error.cause instanceof CallFailed)) throw error;
     const original = originalOf(
       unanswered.length ? new AggregateError([error, ...unanswered]) : error,

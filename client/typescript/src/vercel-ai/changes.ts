@@ -8,6 +8,7 @@ import { attempt } from "../failure/responses.js";
 import { warn } from "../failures.js";
 import { isContainer, writeJson } from "../json.js";
 import { Latch } from "../latch.js";
+import { now } from "../time.js";
 import { keptErrors } from "./calls.js";
 import type { Conversation } from "./conversation.js";
 import { isResolver, isUiWriter } from "./fingerprints.js";
@@ -32,7 +33,7 @@ interface Pass {
   views: Map<View, { key: string; outer: string }>;
   patches: Patches;
   /** The tools that have returned with changes, until their results are recorded. */
-  closing: Set<Latch>;
+  closing: Map<Latch, string>;
 }
 
 const ADVICE = "Return the data from the tool, or wrap a client, cache or logger in unrecorded()";
@@ -77,7 +78,7 @@ export class Changes {
         open: new Map(),
         views: new Map(),
         patches: new Patches(),
-        closing: new Set(),
+        closing: new Map(),
       });
     this.#pass = passes.get(live)!;
     this.#roots = new Map([["the context", [...conversation.contexts]]]);
@@ -205,12 +206,19 @@ export class Changes {
               targets.some((each) => before.has(each)),
           )
           .map(([other]) => [other, history.known(other).unknowns]);
-        const earlier = [...pass.closing];
+        const earlier = [...pass.closing].flatMap(([latch, key]) =>
+          `${own}/`.startsWith(`${key}/`) ? [] : latch,
+        );
         if (returned) this.#close(signal);
         const stored = await store(run, [time, [...patches.values()], rivals]);
         await run.step(`changes-${number}`, () => stored);
         // These patches contain the changes of earlier tools, which a crash must then not repeat.
-        for (const each of earlier) await each.wait(Infinity);
+        if (earlier.some(({ done }) => !done)) {
+          const scope = run.live.scope();
+          await run.live.until(scope, ...earlier);
+          // The wait must not use up the tool's timeout.
+          scope.waitedUntil = now();
+        }
       }
     }
   }
@@ -224,9 +232,9 @@ export class Changes {
       this.#pass.closing.delete(recorded);
       recorded.set();
     };
-    this.#pass.closing.add(recorded);
+    this.#pass.closing.set(recorded, owner!.key);
     signal.addEventListener("abort", end);
-    void owner!.ended.wait(Infinity).then(end);
+    owner!.ended.onDone(end);
   }
 
   restore(): void {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { generateText } from "ai";
+import { generateText, type ToolSet } from "ai";
 import { RetryAfter } from "caxton-sdk";
 import { action, loop, scripted } from "../scripted-ai.js";
 import { cases, gate } from "../serving.js";
@@ -16,6 +16,17 @@ interface Internals {
 const started = gate();
 
 cases(0, {
+  async "a waiting tool of a sub-agent does not keep its attempt from ending"({ call }) {
+    const ask = async (tools: ToolSet) =>
+      (await generate({ ...loop, model: scripted(Object.keys(tools)), tools })).text;
+    const failing = call((run) => {
+      const wait = action(() => run.signal("never"));
+      const fail = action(() => run.effect("large", () => "x".repeat(2_000_000)));
+      return ask({ sub: action(() => ask({ wait, fail })) });
+    });
+    await assert.rejects(failing, /unusable/);
+  },
+
   async "a result is recorded after those whose changes it contains"({ call }) {
     const order = await call(async (run) => {
       const notes: string[] = [];

@@ -94,10 +94,13 @@ class WatchingLog(RestoringLog):
         try:
             return await call
         except HandlerExit:
-            keys = {each.key for each in [*self._earlier.values()] if self._ids}
+            # A graph must unwind before its waiting calls can be stopped.
+            if not self._ids or self._live.root.framework:
+                raise
+            keys = {each.key for each in [*self._earlier.values()]}
             for effect in [*scope.running]:
                 if effect.key in keys:
-                    await effect.ended.wait_or(effect.stopped)
+                    await self._live.until(scope, effect.ended)
             raise
 
     def _close_when_over(self, call: int) -> None:
