@@ -92,9 +92,11 @@ def test_parallel_tools_that_append_pass_the_check(app, adapter, caxton_server):
 
         async def note(n: int):
             await asyncio.sleep(n * 0.01)
+            if n == 1:
+                await adapter.fan_out(note, [3, 4])
             notes.append(n)
 
-        await adapter.fan_out(note, range(4))
+        await adapter.fan_out(note, range(3))
         return notes
 
-    caxton_server.check(job, invariant=lambda notes: sorted(notes) == [0, 1, 2, 3])
+    caxton_server.check(job, invariant=lambda notes: sorted(notes) == [0, 1, 2, 3, 4])

@@ -137,7 +137,11 @@ export class Trial {
     const chosen = this.#reach("response", live, key, `a lost response of effect '${key}'`);
     if (!chosen && !(changedData && this.#crashed === live)) return result;
     this.lost.push({ taskId, key, result, readKey, repeated: false });
-    if (changedData) (this.#crashed = live).scheduler.fail(retry());
+    if (changedData) {
+      const effect = live.scheduler.operations.get(key)!;
+      (this.#crashed = live).fail(retry(), effect.scope);
+      effect.stopped.set();
+    }
     throw Object.assign(retry(), { cause: new EffectUnknown() });
   }
 

@@ -209,7 +209,10 @@ test(
             return "noted";
           });
         const tools = Object.fromEntries(names.map((name, i) => [name, note(name, i)]));
-        await generate({ ...loop, model: scripted(names), tools });
+        const sub = action(
+          async () => (await generate({ ...loop, model: scripted(["c", "d"]), tools })).text,
+        );
+        await generate({ ...loop, model: scripted(["a", "b", "sub"]), tools: { ...tools, sub } });
         return notes;
       }),
     );

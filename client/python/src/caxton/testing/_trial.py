@@ -124,12 +124,14 @@ class Pass:
             return
         if self._reach(trial.effects, operation):
             trial.interruption = f"when the response to {self._name(operation)} was lost"
+            logs = [*vars(self.live).get("context_logs", {}).values()]
             if held:
                 data = _codec.encode(result, type, sort=False)
                 trial.settlement = pb.SettleEffectRequest(subject=id[0], key=id[2], result=data)
-            elif operation.key in self._adapted and vars(self.live).get("context_logs"):
+            elif operation.key in self._adapted and any(log._changes for log in logs):
                 # Only a crash loses the result of a whole tool, and it discards the tool's changes.
-                self.live.fail(RetryAfter(0, charged=False), self.live.root)
+                self.live.fail(RetryAfter(0, charged=False), operation.scope)
+                operation.stopped.set(None)
             raise EffectUnknown("the check discarded this response")
 
     def returned(self, result: object) -> None:
