@@ -1,4 +1,5 @@
 import { createHash, randomUUID } from "node:crypto";
+import { encode } from "../codec.js";
 import { type Charge, chargeMessage } from "../charge.js";
 import type { Client } from "../client.js";
 import type { EffectCall, StepCall } from "../engine/effect-call.js";
@@ -362,6 +363,11 @@ export class Run {
     return startLocal(this.live, this.#begin(key, pb.EntryKind.EFFECT), (live, operation) =>
       new Effect(live, operation, body, options).run(),
     );
+  }
+
+  /** @internal Records a fact about a try. Unlike a step, it is no progress that renews the attempts. */
+  note(key: string, data: unknown): Promise<unknown> {
+    return this.#value(key, () => encode(data, `'${key}'`, false).toString());
   }
 
   #value(key: string, fresh: (operation: Operation) => string | number): Promise<Entry> {

@@ -71,7 +71,9 @@ export async function recordCall(
     if (signal?.aborted || error instanceof FinalFailure) return true;
     // This error does not show that the earlier try failed, and the model would call again.
     const unclear = verdict.transient || verdict.kind >= Kind.SUSPECT || verdict.status === 409;
-    if ((inDoubt || (interrupted && unclear)) && !held) return false;
+    // No earlier try can have got past a sub-agent's recorded failure.
+    const recorded = modelErrors.has(error as object);
+    if ((inDoubt || (interrupted && unclear && !recorded)) && !held) return false;
     const tries =
       options.tries ?? ((retryIf ?? verdict.retryAfter) === undefined ? 1 : TRIES_DEFAULT);
     return number - forgiven >= tries || (retryIf !== undefined && !retryIf(error));

@@ -211,7 +211,7 @@ export class Changes {
         );
         if (returned) this.#close(signal);
         const stored = await store(run, [time, [...patches.values()], rivals]);
-        await run.step(`changes-${number}`, () => stored);
+        await run.note(`changes-${number}`, stored);
         // These patches contain the changes of earlier tools, which a crash must then not repeat.
         if (earlier.some(({ done }) => !done)) {
           const scope = run.live.scope();

@@ -93,7 +93,7 @@ export function durableModel(
               run,
               parts.slice(0, end).filter(({ type }) => PROSE.test(type)),
             );
-            await run.step(`partial-${call.number}`, () => stored);
+            await run.note(`partial-${call.number}`, stored);
           }
           throw error;
         };

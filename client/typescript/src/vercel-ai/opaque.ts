@@ -87,7 +87,7 @@ export class Opaque {
       if (this.#lost.size || this.#actions.length) {
         const outcome: Outcome = { time: tick(), lost: [...this.#lost], actions: this.#actions };
         const stored = await store(run, outcome);
-        await run.step(`opaque-${number}`, () => stored);
+        await run.note(`opaque-${number}`, stored);
       }
     }
   }

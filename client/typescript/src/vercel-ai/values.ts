@@ -72,7 +72,7 @@ export function digest(value: unknown, length = 22): string {
     .slice(0, length);
 }
 
-/** Returns what the calling effect records. A large value, such as an image, goes into steps. */
+/** Returns what the calling effect records. A large value, such as an image, goes into parts. */
 export async function store(run: Run, value: unknown): Promise<unknown> {
   // The engine reports a value that cannot be encoded, and does not repeat its call.
   const packed = attempt(() => pack(value)) ?? value;
@@ -84,7 +84,7 @@ export async function store(run: Run, value: unknown): Promise<unknown> {
   const keys = [];
   for (let start = 0; start < data.length; start += PART_BYTES) {
     const key: string = `${name}.${keys.length}`;
-    await run.step(key, () => data.toString("base64", start, start + PART_BYTES));
+    await run.note(key, data.toString("base64", start, start + PART_BYTES));
     keys.push(run.live.scope().prefix + key);
   }
   return tagged("parts", keys);

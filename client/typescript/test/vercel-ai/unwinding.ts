@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { generateText, type ToolSet } from "ai";
-import { RetryAfter } from "caxton-sdk";
-import { action, loop, scripted } from "../scripted-ai.js";
+import { App, EffectUnknown, RetryAfter } from "caxton-sdk";
+import { durable } from "caxton-sdk/vercel-ai";
+import { action, httpError, loop, scripted } from "../scripted-ai.js";
 import { cases, gate } from "../serving.js";
 import { until } from "../until.js";
 import { generate, wrap } from "./fixtures.js";
@@ -16,6 +17,36 @@ interface Internals {
 const started = gate();
 
 cases(0, {
+  async "the changes of a failing tool do not renew the attempts"({ server }) {
+    const app = new App();
+    let attempts = 0;
+    const task = app.task("doubtful", { backoff: 0 }, async (run) => {
+      const notes = [++attempts];
+      const pay = action(() => (notes.push(0), Promise.reject(new EffectUnknown("no response"))));
+      await durable(run, generateText, { toolOptions: { tries: 1, backoff: 0 } })({
+        ...loop,
+        model: scripted(["pay"]),
+        tools: { pay },
+      });
+    });
+    await server.serve(app);
+    await assert.rejects((await task.submit()).result({ timeout: "30s" }), /no response/);
+    assert.equal(attempts, 5);
+  },
+
+  async "the model learns of an outage in a sub-agent that was interrupted"({ call }) {
+    const down = scripted([], () => Promise.reject(httpError(503)));
+    const result = await call(async (run) => {
+      const sub = action(async () => {
+        // Without a cache, the tool starts again after this wait.
+        await run.sleep("nap", "1s");
+        return (await generate({ ...loop, model: down, maxRetries: 0 })).text;
+      });
+      return (await generate({ ...loop, model: scripted(["sub"]), tools: { sub } })).text;
+    });
+    assert.match(String(result), /^error-text:.*scripted/);
+  },
+
   async "a waiting tool of a sub-agent does not keep its attempt from ending"({ call }) {
     const ask = async (tools: ToolSet) =>
       (await generate({ ...loop, model: scripted(Object.keys(tools)), tools })).text;
