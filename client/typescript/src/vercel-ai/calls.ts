@@ -71,7 +71,7 @@ export async function recordCall(
     if (signal?.aborted || error instanceof FinalFailure) return true;
     // This error does not show that the earlier try failed, and the model would call again.
     const unclear = verdict.transient || verdict.kind >= Kind.SUSPECT || verdict.status === 409;
-    // No earlier try can have got past a sub-agent's recorded failure.
+    // A sub-agent's failure is recorded, so every further try would end with it too.
     const recorded = modelErrors.has(error as object);
     if ((inDoubt || (interrupted && unclear && !recorded)) && !held) return false;
     const tries =

@@ -216,8 +216,8 @@ export class Changes {
         if (earlier.some(({ done }) => !done)) {
           const scope = run.live.scope();
           await run.live.until(scope, ...earlier);
-          // The wait must not use up the tool's timeout.
-          scope.waitedUntil = now();
+          // The wait must not use up the timeout of this tool, or of those around it.
+          for (let each = scope; each.owner; each = each.owner.scope) each.waitedUntil = now();
         }
       }
     }
