@@ -218,6 +218,32 @@ def test_a_resume_repeats_a_tool_of_an_outage_that_no_model_has_heard_of(start, 
 
 
 @long
+@pytest.mark.parametrize("as_tool", [False, True])
+def test_a_resume_repeats_such_a_tool_of_a_sub_agent(start, api, as_tool):
+    down = [True]
+
+    @function_tool
+    async def pay():
+        if down:
+            raise ConnectionRefusedError
+        return "paid"
+
+    @function_tool
+    async def delegate(input: str):
+        return await ask(helper, input)
+
+    helper = Agent("helper", tools=[pay])
+    clerk = Agent("clerk", tools=[helper.as_tool("delegate", "") if as_tool else delegate])
+    api.script += [None, None, 401, 401]
+    handle = start(lambda: ask(clerk, calling(("delegate", {"input": calling("pay")}))))
+    with pytest.raises(RunFailed, match="401"):
+        handle.result_sync(20)
+    down.clear()
+    handle.resume_sync()
+    assert (handle.result_sync(20), len(api.requests)) == ("paid", 6)
+
+
+@long
 def test_a_resume_continues_a_sub_agent_that_failed_with_its_parent(start, api):
     clerk = Agent("clerk", tools=[Agent("helper").as_tool("help", "")])
     api.script += [None, 401, 401]

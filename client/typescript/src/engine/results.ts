@@ -2,6 +2,7 @@
 import { inspect } from "node:util";
 import { decode, encode, type Schema, withGeneratedDefaults } from "../codec.js";
 import type { OperationFailed } from "../errors.js";
+import { nestedFailures } from "../failure/failed-entries.js";
 import { read } from "../failure/index.js";
 import { describe, warn } from "../failures.js";
 import { EMPTY, pb } from "../protocol/index.js";
@@ -86,8 +87,13 @@ function isObject(value: unknown): value is Record<string, unknown> {
 
 /** Builds the error from the record alone, so that it is the same in every pass. */
 export function failed(kind: typeof OperationFailed, entry: Entry): OperationFailed {
-  const { type, status, traceback, cause } = read(entry.result, entry.failure);
-  return Object.assign(new kind(entry.key, entry.failure, cause), { type, status, traceback });
+  const { type, status, traceback, cause, entries } = read(entry.result, entry.failure);
+  const error = new kind(entry.key, entry.failure, cause);
+  nestedFailures.set(
+    error,
+    entries.filter((key) => key.startsWith(`${entry.key}/`)),
+  );
+  return Object.assign(error, { type, status, traceback });
 }
 
 /** Sends an intent or an outcome. The history then has the entry as the cluster has it. */

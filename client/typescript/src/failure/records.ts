@@ -2,6 +2,7 @@
 
 import { capture, messageOf, rebuild, typeOf } from "./causes.js";
 import { classify } from "./classifier.js";
+import { failedEntries } from "./failed-entries.js";
 import { attempt, get, text } from "./responses.js";
 
 const RECORD_BYTES_MAX = 32 * 1024;
@@ -18,18 +19,22 @@ export interface Failure {
   readonly retryAfter?: number;
   readonly traceback: string;
   readonly cause: Error;
+  /** The keys of the recorded failures that caused this one. */
+  readonly entries: string[];
 }
 
 /** Returns at most 32 KiB, and never throws. */
 export function record(error: unknown): Uint8Array {
   const { status, retryAfter } = classify(error);
   const stacks = ["stack", "cause.stack", "cause.cause.stack"].map((path) => text(error, path));
+  const entries = attempt(() => failedEntries(error).map(({ key }) => key)) ?? [];
   for (let size = 8192; ; size /= 2) {
     const fields = {
       type: typeOf(error).slice(0, 256),
       message: messageOf(error).slice(0, size),
       status,
       retry_after_millis: retryAfter,
+      entries: entries.length ? entries : undefined,
       traceback: stacks
         .filter(Boolean)
         .map((stack) => stack.slice(-size))
@@ -65,5 +70,6 @@ export function read(data: Uint8Array | undefined, failureText: string): Failure
     retryAfter: number("retry_after_millis"),
     traceback,
     cause,
+    entries: [get(fields, "entries")].flat().filter((key) => typeof key === "string"),
   };
 }

@@ -9,10 +9,10 @@ import {
   TaskFinished,
   UnreadablePayload,
 } from "../errors.js";
+import { failedEntries } from "../failure/failed-entries.js";
 import { asError, describe, truncate, warn } from "../failures.js";
 import type { Init, pb } from "../protocol/index.js";
 import type { AgentCalls } from "./agent-calls.js";
-import { failedEntries } from "./failed-entries.js";
 
 const TRACEBACK_BYTES_MAX = 4096;
 

@@ -72,6 +72,8 @@ def failed(kind: type[OperationFailed], entry: Message) -> OperationFailed:
     error, failure = kind(entry.key, entry.failure), _failures.read(entry.result, entry.failure)
     error.type, error.status, error.traceback = failure.type, failure.status, failure.traceback
     error.__cause__ = failure.cause
+    if nested := [key for key in failure.entries if key.startswith(entry.key + "/")]:
+        vars(error)["_nested"] = nested
     return error
 
 

@@ -9,6 +9,7 @@ from typing import Any
 
 from caxton._failures.causes import capture, rebuild
 from caxton._failures.classifier import classify
+from caxton._failures.failed_entries import failed_entries
 from caxton._failures.responses import get, message_of
 
 _RECORD_BYTES_MAX = 32 * 1024
@@ -28,20 +29,24 @@ class Failure:
     retry_after: float | None
     traceback: str
     cause: BaseException = field(compare=False)
+    entries: tuple[str, ...] = ()
+    """The keys of the recorded failures that caused this one."""
 
 
 def record(error: BaseException) -> bytes:
     """Returns at most 32 KiB, and never raises."""
     found = classify(error)
-    delay, trace = found.retry_after, ""
+    delay, trace, entries = found.retry_after, "", []
     with suppress(Exception):
         trace = "".join(format_exception(error))
+        entries = [each.key for each in failed_entries(error, {})]
     for size, depth in ((8192, 3), (4096, 2), (2048, 1), (512, 0), (256, -1)):
         fields = {
             "type": type(error).__name__[:256],
             "message": message_of(error)[:size],
             "status": found.status,
             "retry_after_millis": None if delay is None else round(delay * 1000),
+            "entries": entries or None,
             "traceback": trace[-2 * size :],
         }
         details = {}
@@ -63,6 +68,7 @@ def read(data: bytes, failure_text: str) -> Failure:
         name, message = _TEXT.findall(failure_text)[0]
         fields = {"type": name, "message": message, "traceback": ""}
     status, millis = fields.get("status"), fields.get("retry_after_millis")
+    entries = fields.get("entries")
     return Failure(
         fields["type"],
         fields["message"],
@@ -70,4 +76,5 @@ def read(data: bytes, failure_text: str) -> Failure:
         millis / 1000 if type(millis) in (int, float) and 0 <= millis < 2**63 else None,
         fields["traceback"],
         rebuild(fields["type"], fields["message"], fields.get("python")),
+        tuple(map(str, entries)) if type(entries) is list else (),
     )

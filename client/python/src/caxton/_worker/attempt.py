@@ -8,10 +8,10 @@ from caxton._engine.invocation import Invocation
 from caxton._engine.observer import Observer
 from caxton._engine.scheduler import Suspended
 from caxton._engine.suspension import Host, Pin, recheck_millis
+from caxton._failures.failed_entries import failed_entries
 from caxton._log import log, unwrap
 from caxton._protocol import Message, pb
 from caxton._runtime import Job, Promise, spawn, spawn_thread
-from caxton._worker.failed_entries import failed_entries
 from caxton._worker.grant import HeldGrant
 from caxton._worker.lease import AgentLease
 from caxton._worker.slots import Served, Slots

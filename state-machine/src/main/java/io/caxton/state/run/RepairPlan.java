@@ -56,6 +56,7 @@ final class RepairPlan {
   final List<RecordedEffect> followers = new ArrayList<>();
 
   private final HistoryOutline outline;
+  private final NavigableMap<String, Long> reported;
   private final List<String> forced;
   private final Predicate<String> hasChild;
 
@@ -64,7 +65,8 @@ final class RepairPlan {
     this.outline = outline;
     this.forced = forced;
     this.hasChild = hasChild;
-    plan("", fatal(last));
+    reported = new TreeMap<>(fatal(last));
+    plan("", reported);
   }
 
   /**
@@ -158,7 +160,10 @@ final class RepairPlan {
         decide(item, Verdict.UNKNOWN, "");
       }
       if (unknown || retries(item.key())) {
-        plan(item.key() + '/', namedIn(item.entry().getFailure()));
+        Map<String, Long> inside = new TreeMap<>(namedIn(item.entry().getFailure()));
+        // '0' follows '/', so these are the keys that are nested in the entry.
+        inside.putAll(reported.subMap(item.key() + '/', item.key() + '0'));
+        plan(item.key() + '/', inside);
       }
     }
   }

@@ -14,11 +14,13 @@ _KEY = re.compile(r"[A-Za-z0-9._:/-]{1,128}")
 def failed_entries(error: BaseException, read: Mapping[str, int]) -> list[Message]:
     """Stops at each recorded failure, because the handler has handled the ones behind it."""
     entries, errors = [], [error]
+    nested: list[str] = []
     for index, each in enumerate(errors):
         if index == _EXCEPTIONS_MAX:
             break
         if isinstance(each, OperationFailed) and _KEY.fullmatch(str(each.key)):
             entries.append(pb.FailedEntry(key=str(each.key), seen=read.get(each.key)))
+            nested += vars(each).get("_nested", ())
             # An adapter lists the earlier failures that this call was meant to handle.
             errors += vars(each).get("_unhandled", ())
         elif isinstance(members := getattr(each, "exceptions", None), tuple):
@@ -27,4 +29,4 @@ def failed_entries(error: BaseException, read: Mapping[str, int]) -> list[Messag
             errors.append(each.__cause__)
         elif isinstance(each, FinalFailure) and each.__context__:
             errors.append(each.__context__)
-    return entries
+    return [*entries, *(pb.FailedEntry(key=key) for key in nested)][:_EXCEPTIONS_MAX]
