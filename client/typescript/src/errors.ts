@@ -136,12 +136,15 @@ export class RetryAfter extends NamedError {
   readonly delay: number;
   readonly charged: boolean;
 
-  constructor(delay: Duration, reason = "retry requested", { charged = true } = {}) {
-    super(reason);
-    if (Object.hasOwn(Object(reason) as object, "charged"))
-      throw new TypeError(
-        "pass the options third, as in new RetryAfter(delay, reason, { charged })",
-      );
+  constructor(
+    delay: Duration,
+    reason: string | { charged?: boolean } = {},
+    options: { charged?: boolean } = {},
+  ) {
+    // JavaScript programs also pass an error as the reason.
+    const isOptions = reason?.constructor === Object;
+    super(isOptions ? "retry requested" : (reason as string));
+    const { charged = true } = { ...(isOptions && (reason as object)), ...options };
     this.delay = checkInteger("the retry delay", millis(delay), 0, millis("365d"));
     this.charged = charged;
   }

@@ -1,6 +1,6 @@
 // A try spends its reservation unless its cost is known.
 import assert from "node:assert/strict";
-import type { EffectCall } from "caxton-sdk";
+import { type EffectCall, RetryAfter } from "caxton-sdk";
 import { cases } from "./serving.js";
 
 const rejection = (status: number) => Object.assign(new Error("rejected"), { status });
@@ -39,6 +39,15 @@ cases(0, {
       JSON.stringify(await server.http("budgets/list")),
       new RegExp(`"spent":"${spent}"`),
     );
+  },
+
+  async "a free retry needs no reason"({ call }) {
+    let passes = 0;
+    const attempt = await call((run) => {
+      if (!passes++) throw new RetryAfter(0, { charged: false });
+      return Promise.resolve(run.attempt);
+    });
+    assert.equal(attempt, 1);
   },
 
   async "an unusable result costs what was reported"({ server, call }) {
