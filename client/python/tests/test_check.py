@@ -19,6 +19,18 @@ def test_a_missing_idempotency_key_is_found(app, caxton_server):
         caxton_server.check(order)
 
 
+def test_a_call_that_only_the_first_run_makes_is_reported(app, caxton_server, caplog):
+    charges = []
+
+    @app.task
+    def order(run: SyncRun):
+        if not run.step("paid", lambda: len(charges)):
+            run.effect("charge", lambda call: charges.append(1))
+
+    caxton_server.check(order)
+    assert "could not interrupt 'charge'" in caplog.text
+
+
 @pytest.mark.parametrize("keys", ["fixed", "random", "children", "random children"])
 def test_each_parallel_effect_loses_its_response_in_any_order(app, caxton_server, keys):
     order, calls, repeated = [0, 1], [], set()

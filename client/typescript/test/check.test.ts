@@ -95,6 +95,34 @@ test("a paused run fails its check unless drive resumes it", async (t) => {
   await server.check(pausing, undefined, resuming);
 });
 
+const looping = app.task("looping", async (run, round: number): Promise<unknown> => {
+  await run.effect("pay", (call) => pay(round ? undefined : call.idempotencyKey));
+  return round || run.continueAsNew(1);
+});
+const forgetful = app.task("forgetful", { backoff: 0 }, async (run) => {
+  await run.step("handled", () => assert.fail(), { tries: 1 }).catch(() => undefined);
+  await run.step(down ? "a" : "b", () => 1);
+  if (!down) return;
+  down = false;
+  throw new Error("once");
+});
+const payOnce = app.task("pay-once", async (run) => {
+  if (!(await run.step("paid", () => payments.size))) await run.effect("pay", () => pay());
+});
+
+test("a check covers continuations and retries, and warns of what it missed", async (t) => {
+  const server = await testServer(t);
+  await assert.rejects(server.check(looping, 0), /'pay' was called twice/);
+  await assert.rejects(
+    server.check(forgetful, undefined, { setup: resuming.setup }),
+    /began step 'b'/,
+  );
+  const warned = t.mock.method(console, "warn", () => undefined);
+  setup();
+  await server.check(payOnce);
+  assert.match(String(warned.mock.calls[0]?.arguments), /could not interrupt.*'pay'/);
+});
+
 const wrapping = app.task("wrapping", { pauseOnFailure: true, attempts: 1 }, async (run) => {
   try {
     await run.effect("pay", (call) => (down ? assert.fail("down") : call.idempotencyKey));

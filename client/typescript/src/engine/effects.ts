@@ -72,6 +72,7 @@ export class Effect {
     checkOptions(options, [...STEP_OPTIONS, "charges", "lookUp", "holdFor", "says"]);
     this.#tries = new Tries(body, options, options.retryIf ? 500 : 0);
     this.#key = operation.key;
+    operation.held = options.holdFor !== undefined;
     this.#type = new ResultType(this.#key, options.returns);
     this.#charges = options.charges?.map(chargeMessage) ?? [];
   }

@@ -153,6 +153,8 @@ export class Operation implements Ticket {
   after?: Latch;
   /** A step that entered `run.any`. The run can end or suspend without its result. */
   racing = false;
+  /** An effect that a person settles if its outcome is unknown. */
+  held = false;
   /** The undecided races in which it takes part. */
   contests = 0;
   /** The name of the signal that it waits for, and its precedence among waits for that name. */

@@ -2,7 +2,7 @@ import type { Client } from "../client.js";
 import { encode } from "../codec.js";
 import { probes } from "../engine/invocation.js";
 import { kindName } from "../engine/keys.js";
-import { asError } from "../failures.js";
+import { asError, warn } from "../failures.js";
 import { Handle } from "../handle.js";
 import { Latch } from "../latch.js";
 import { checkOptions } from "../options.js";
@@ -67,8 +67,14 @@ export class Check<Out> {
         return trial.interruptions > 0;
       };
       const interruptEach = async (kind: Interruption) => {
-        for (const names of first.points[kind].values())
-          for (const name of names) if (await interrupt(kind, name)) break;
+        for (const names of first.points[kind].values()) {
+          let found = false;
+          for (const name of names) found ||= await interrupt(kind, name);
+          if (!found)
+            warn(
+              `the check could not interrupt ${names[0]!.replace(/ #\d+$/, "")}, because later runs did not reach it. Reset your fakes in setup`,
+            );
+        }
       };
       for (const kind of INTERRUPTIONS) await interruptEach(kind);
       if (this.options.repeatSteps === false || !first.points.result.size) return;

@@ -32,6 +32,7 @@ export class Trial {
   /** The effects whose responses were lost. */
   readonly lost: {
     taskId: string;
+    idempotencyKey: string;
     key: string;
     result: unknown;
     readKey: boolean;
@@ -42,6 +43,8 @@ export class Trial {
   interruptions = 0;
   /** The order in which the operations of each task began. */
   readonly #positions = new Map<string, Map<string, number>>();
+  /** How often each task has continued as new. */
+  readonly #generations = new Map<string, number>();
   readonly #twins = new Map<string, number>();
 
   /** Without a target, the run is interrupted once at every point of the kind. */
@@ -54,8 +57,9 @@ export class Trial {
     const { taskId, queue } = live.grant;
     const earlier = this.tasks.get(taskId);
     const continued = earlier?.live.continuation && earlier.live.history.runId !== live.grant.runId;
+    if (continued) this.#generations.set(taskId, (this.#generations.get(taskId) ?? 0) + 1);
     // A resume retries failures, so the handler may then take another path.
-    const repaired = earlier?.passes.failed;
+    const repaired = earlier?.passes.failed && live.grant.attempt === 1;
     const passes = earlier && !continued && !repaired ? earlier.passes : new Passes();
     const report = (difference?: string) => {
       if (!difference) return;
@@ -130,15 +134,17 @@ export class Trial {
       readKey = true;
       return idempotencyKey;
     };
-    for (const lost of this.lost) lost.repeated ||= lost.taskId === taskId && lost.key === key;
+    for (const lost of this.lost) lost.repeated ||= lost.idempotencyKey === idempotencyKey;
     const result = await body(Object.defineProperty(call, "idempotencyKey", { get }));
     // Only a crash loses the changes of an agent's tool, and with them those that build on them.
     const changedData = live.history.entries.has(`${key}/changes-${call.number}`);
+    const effect = live.scheduler.operations.get(key)!;
+    // A crash would leave the enclosing effect without a true result to answer a question with.
+    if (changedData && ownersOf(effect).some(({ held }) => held)) return result;
     const chosen = this.#reach("response", live, key, `a lost response of effect '${key}'`);
     if (!chosen && !(changedData && this.#crashed === live)) return result;
-    this.lost.push({ taskId, key, result, readKey, repeated: false });
+    this.lost.push({ taskId, idempotencyKey, key, result, readKey, repeated: false });
     if (changedData) {
-      const effect = live.scheduler.operations.get(key)!;
       (this.#crashed = live).fail(retry(), effect.scope);
       effect.stopped.set();
     }
@@ -166,7 +172,7 @@ export class Trial {
   /** Returns whether to interrupt the run here. */
   #reach(kind: Interruption, { grant }: Invocation, key: string, text: string): boolean {
     const points = this.points[kind];
-    const point = `${grant.taskId} ${key}`;
+    const point = `${grant.taskId} ${this.#generations.get(grant.taskId) ?? 0} ${key}`;
     const first = !points.has(point);
     if (first) {
       const names = this.#paths(grant, key).map((path) => {
@@ -189,6 +195,10 @@ function retry(): RetryAfter {
 }
 
 /** An interruption there would leave the effect without a true result to answer a question with. */
-function isInEffect({ scope: { owner } }: Operation): boolean {
-  return owner !== undefined && (owner.kind === pb.EntryKind.EFFECT || isInEffect(owner));
+function isInEffect(operation: Operation): boolean {
+  return ownersOf(operation).some(({ kind }) => kind === pb.EntryKind.EFFECT);
+}
+
+function ownersOf({ scope: { owner } }: Operation): Operation[] {
+  return owner ? [owner, ...ownersOf(owner)] : [];
 }

@@ -213,6 +213,16 @@ test(
           async () => (await generate({ ...loop, model: scripted(["c", "d"]), tools })).text,
         );
         await generate({ ...loop, model: scripted(["a", "b", "sub"]), tools: { ...tools, sub } });
+        const held = async () => {
+          const own: string[] = [];
+          await generate({
+            ...loop,
+            model: scripted(["e"]),
+            tools: { e: action(() => own.push("e")) },
+          });
+          return own;
+        };
+        assert.deepEqual(await run.effect("held", held, { holdFor: "ops" }), ["e"]);
         return notes;
       }),
     );

@@ -53,6 +53,7 @@ class Effect:
         live, self._key = self.live, self.operation.key
         self.charges = [self.charges] if isinstance(self.charges, Charge) else list(self.charges)
         self.operation.charges = self.charges
+        self.operation.held = self.hold_for is not None
         self._type = ResultType(self.body.function, self.returns, self._key)
         # Distinguishes these intents from those of an earlier try of an enclosing step.
         self._token = new_token()
@@ -247,7 +248,7 @@ class Effect:
             with spans.of_try(live, operation, "effect", number):
                 value = await self.body.once(live, operation, self.body.function, args)
             if live.observer:
-                live.observer.called(operation, value, self._type.type, self.hold_for is not None)
+                live.observer.called(operation, value, self._type.type)
         except Exception as error:
             await self._raised(call, error, in_doubt=settled == _REPEATED)
         else:

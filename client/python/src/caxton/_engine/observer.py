@@ -11,7 +11,7 @@ class Observer(Protocol):
     def observed(self, operation: Operation) -> None:
         """The handler is about to get this outcome."""
 
-    def called(self, operation: Operation, result: Any, type: Any, held: bool) -> None:
+    def called(self, operation: Operation, result: Any, type: Any) -> None:
         """An effect's code has returned. An exception replaces its result."""
 
     def returned(self, result: object) -> None: ...

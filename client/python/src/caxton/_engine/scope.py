@@ -140,6 +140,8 @@ class Operation(Ticket):
     rounds = 1
     # What each try of an effect reserves.
     charges: Sequence[Charge] = ()
+    # An effect that a person settles if its outcome is unknown.
+    held = False
     # The undecided races in which it takes part.
     contests = 0
     # Its caller was cancelled, so nothing will read its outcome.

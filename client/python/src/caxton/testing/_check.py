@@ -9,6 +9,7 @@ from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
 
 from caxton import Function, Handle
+from caxton._log import log
 from caxton._protocol import Message, pb
 from caxton._runtime import Job, in_thread, invoke, spawn
 from caxton.errors import CaxtonError, RunFailed
@@ -67,11 +68,17 @@ class Check:
         return len(first.outcomes.names) + 1 + len(first.effects.names) + steps
 
     async def _try_each(self, points: Points, trial_at: Callable[[Points], Trial]) -> None:
-        for names in list(points.names.values()):
+        for (*_, key), names in list(points.names.items()):
             for name in names:
                 await self._try(trial := trial_at(Points(name)))
                 if trial.interruption:
                     break
+            else:
+                log.warning(
+                    "the check could not interrupt '%s', because later runs did not reach it. "
+                    "Reset your fakes in setup=",
+                    key,
+                )
 
     async def _try(self, trial: Trial) -> None:
         if self.setup:

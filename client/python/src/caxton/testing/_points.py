@@ -1,7 +1,6 @@
 """Finds a point of one run again in another, whose keys and timing may differ."""
 
 from collections import Counter
-from collections.abc import Hashable
 
 EVERY = "every"
 
@@ -9,13 +8,13 @@ EVERY = "every"
 class Points:
     """The points of one kind that a run has passed."""
 
-    def __init__(self, target: Hashable = None) -> None:
+    def __init__(self, target: tuple[str, int, str] = None) -> None:
         self.target = target
         # Keys can be random and concurrent calls end in any order, so the best name comes first.
-        self.names: dict[Hashable, tuple[Hashable, ...]] = {}
-        self._twins: Counter[Hashable] = Counter()
+        self.names: dict[tuple[str, int, str], tuple[Hashable, ...]] = {}
+        self._twins: Counter[tuple[str, int, str]] = Counter()
 
-    def reach(self, id: Hashable, *paths: Hashable) -> bool:
+    def reach(self, id: tuple[str, int, str], *paths: Hashable) -> bool:
         """Returns whether to interrupt the run here."""
         if id in self.names:
             return False

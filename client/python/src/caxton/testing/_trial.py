@@ -115,20 +115,24 @@ class Pass:
         if not self.live.scope().owner and self._reach(self._trial.outcomes, operation):
             self._replay(f"after {self._name(operation)}")
 
-    def called(self, operation: Operation, result: Any, type: Any, held: bool) -> None:
+    def called(self, operation: Operation, result: Any, type: Any) -> None:
         trial, id = self._trial, self._id(operation.key)
         if id in trial.effects.names:
             trial.repeated = self._name(operation)
             if f"{self.live.history.run_id}/{operation.key}" not in read_keys:
                 trial.repeated_without_key |= operation.key not in self._adapted
             return
+        logs = [*vars(self.live).get("context_logs", {}).values()]
+        changed = operation.key in self._adapted and any(log._changes for log in logs)
+        # A crash would leave the enclosing effect without a true result to settle it with.
+        if changed and not operation.held and any(each.held for each in _owners(operation)):
+            return
         if self._reach(trial.effects, operation):
             trial.interruption = f"when the response to {self._name(operation)} was lost"
-            logs = [*vars(self.live).get("context_logs", {}).values()]
-            if held:
+            if operation.held:
                 data = _codec.encode(result, type, sort=False)
                 trial.settlement = pb.SettleEffectRequest(subject=id[0], key=id[2], result=data)
-            elif operation.key in self._adapted and any(log._changes for log in logs):
+            elif changed:
                 # Only a crash loses the result of a whole tool, and it discards the tool's changes.
                 self.live.fail(RetryAfter(0, charged=False), operation.scope)
                 operation.stopped.set(None)
@@ -188,8 +192,12 @@ class Pass:
 
 def _is_in_effect(operation: Operation) -> bool:
     """An interruption there would leave the effect without a true result to settle it with."""
+    return any(each.kind == pb.ENTRY_KIND_EFFECT for each in _owners(operation))
+
+
+def _owners(operation: Operation) -> list[Operation]:
     owner = operation.scope.owner
-    return owner is not None and (owner.kind == pb.ENTRY_KIND_EFFECT or _is_in_effect(owner))
+    return [owner, *_owners(owner)] if owner else []
 
 
 def _flattened(arguments: tuple[Any, ...]) -> Iterator[Any]:

@@ -27,6 +27,7 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -46,6 +47,7 @@ final class Trial {
 
   private final String target;
   private final int finalReplays;
+  private final AtomicBoolean failed = new AtomicBoolean();
 
   // Guarded by this.
   private final Map<String, List<String>> points = new LinkedHashMap<>();
@@ -74,12 +76,19 @@ final class Trial {
   void interruptEach(Consumer<Trial> run) {
     run.accept(new Trial("", FINAL_REPLAYS));
     for (List<String> names : passedPoints()) {
-      for (String name : names) {
-        Trial trial = new Trial(name, 0);
+      boolean found = false;
+      for (int i = 0; i < names.size() && !found; i++) {
+        Trial trial = new Trial(names.get(i), 0);
         run.accept(trial);
-        if (trial.wasInterrupted()) {
-          break;
-        }
+        found = trial.wasInterrupted();
+      }
+      if (!found) {
+        System.getLogger(RunCheck.class.getName())
+            .log(
+                System.Logger.Level.WARNING,
+                "the check could not interrupt the {0}, because later runs did not reach it. Reset"
+                    + " your fakes in setup",
+                names.getFirst());
       }
     }
   }
@@ -113,16 +122,18 @@ final class Trial {
     if (!run.id().equals(id)) {
       return handler.call();
     }
+    // A resume retries failures, so the handler may then take another path.
+    if (failed.getAndSet(false) && run.task().attempt() == 1) {
+      forgetPasses();
+    }
     Pass pass = new Pass((LiveRun) run.untyped());
     pass.run.observe(pass);
     O result;
     try {
       result = handler.call();
     } catch (Exception ended) {
-      // A resume retries failures, so the handler may then take another path.
-      if (Throwables.getCausalChain(ended).stream().anyMatch(FinalFailure.class::isInstance)) {
-        forgetPasses();
-      }
+      failed.set(
+          Throwables.getCausalChain(ended).stream().anyMatch(FinalFailure.class::isInstance));
       throw ended;
     }
     pass.run.requireActive();
