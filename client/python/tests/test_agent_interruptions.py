@@ -6,7 +6,7 @@ import pytest
 from test_agent_restarts import adapter as adapter
 
 from caxton import RetryAfter, RunFailed
-from caxton._engine import pauses
+from caxton._engine import pauses, unwinding
 
 
 def test_a_tool_that_starts_after_its_attempt_has_ended_keeps_its_changes(
@@ -21,6 +21,7 @@ def test_a_tool_that_starts_after_its_attempt_has_ended_keeps_its_changes(
             await unwound.wait()
         return intent
 
+    monkeypatch.setattr(unwinding, "_BRANCH_SECONDS", 0)
     monkeypatch.setattr(pauses, "until_accepted", end_during_the_intent)
 
     @app.task
@@ -44,7 +45,8 @@ def test_a_tool_that_starts_after_its_attempt_has_ended_keeps_its_changes(
         assert (job.submit_sync().result_sync(30), calls) == ([[1], [1]], [1])
 
 
-def test_a_tool_does_not_record_what_the_unwinding_handler_changes(app, adapter):
+@pytest.mark.parametrize("beside", [False, True])
+def test_a_tool_does_not_record_what_the_unwinding_handler_changes(app, adapter, beside):
     @app.task
     async def job(run):
         context = {"notes": [], "turns": 0}
@@ -56,13 +58,40 @@ def test_a_tool_does_not_record_what_the_unwinding_handler_changes(app, adapter)
             context["notes"].append(n)
 
         try:
-            await adapter.fan_out(note, [1, 2], context)
+            others = [run.sleep("nap", 2)] if beside else []
+            await asyncio.gather(adapter.fan_out(note, [1, 2], context), *others)
         finally:
             context["turns"] += 1
         return sorted(context["notes"]), context["turns"]
 
     with app.worker():
         assert job.submit_sync().result_sync(30) == [[1, 2], 1]
+
+
+def test_a_branch_releases_the_lock_that_another_tool_needs(app, adapter, monkeypatch):
+    monkeypatch.setattr(unwinding, "_BRANCH_SECONDS", 0.2)
+    lock, needed = asyncio.Lock(), asyncio.Event()
+
+    @app.task
+    async def job(run):
+        async def end(n: int):
+            await needed.wait()
+            run._live.fail(RetryAfter(0, charged=False), run._live.root)
+
+        async def need(n: int):
+            needed.set()
+            async with lock:
+                pass
+
+        async def locked():
+            async with lock:
+                await adapter.fan_out(end, [1], {"notes": []})
+
+        await asyncio.gather(locked(), adapter.fan_out(need, [1], {"notes": []}))
+        return "done"
+
+    with app.worker():
+        assert job.submit_sync().result_sync(20) == "done"
 
 
 def test_a_waiting_tool_of_a_sub_agent_does_not_keep_its_attempt_from_ending(app, adapter):
@@ -85,9 +114,13 @@ def test_a_waiting_tool_of_a_sub_agent_does_not_keep_its_attempt_from_ending(app
 
 
 @pytest.mark.long
-def test_parallel_tools_that_append_pass_the_check(app, adapter, caxton_server):
+@pytest.mark.parametrize("held", [False, True])
+def test_parallel_tools_that_append_pass_the_check(app, adapter, caxton_server, held):
     @app.task
     async def job(run):
+        return await (run.effect("held", chat, hold_for="ops") if held else chat(None))
+
+    async def chat(call):
         notes = []
 
         async def note(n: int):

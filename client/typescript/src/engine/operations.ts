@@ -18,6 +18,7 @@ import { ABORTED } from "./keys.js";
 import { findLostSignal, localCalls, watchSignal } from "./races.js";
 import { containRejections } from "./rejections.js";
 import { current, type Operation, type Scope, type Waiter } from "./scope.js";
+import { afterTools } from "./unwinding.js";
 
 /** The operation ends without an outcome, because nothing would read it. */
 export class Dropped extends HandlerExit {}
@@ -149,10 +150,11 @@ class Observer<T> implements Waiter {
     void handled(this.promise);
     if (delivered && failure)
       this.#reject(isOutcome(failure) ? failure : this.live.fail(failure, scope));
-    else
-      this.#reject(
-        scope.returned ? new HandlerExit("the handler or step has returned") : scope.exit(),
-      );
+    else if (scope.returned) this.#reject(new HandlerExit("the handler or step has returned"));
+    else {
+      const exit = scope.exit();
+      afterTools(scope, operation, () => this.#reject(exit));
+    }
   }
 
   #watch(watching: boolean): void {

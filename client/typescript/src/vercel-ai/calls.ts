@@ -3,6 +3,7 @@ import type { EffectCall } from "../engine/effect-call.js";
 import type { Invocation } from "../engine/invocation.js";
 import { current } from "../engine/scope.js";
 import { asksForLater, TRIES_DEFAULT } from "../engine/tries.js";
+import { markTool } from "../engine/unwinding.js";
 import { EffectFailed, EffectUnknown, FinalFailure, HandlerExit, TimeoutError } from "../errors.js";
 import { messageOf } from "../failure/causes.js";
 import { classify, wasTurnedAway, Kind } from "../failure/index.js";
@@ -104,22 +105,17 @@ export async function recordCall(
   const key = run.live.scope().prefix + conversation.key(name);
   try {
     const tries = (options.tries ?? TRIES_DEFAULT) + 1;
-    return load(
-      run,
-      await run.effect(conversation.key(name), once, { backoff: 500, ...options, tries }),
-    );
+    const result = run.effect(conversation.key(name), once, { backoff: 500, ...options, tries });
+    if (kind === "tool") markTool(run.live.scheduler.operations.get(key));
+    return load(run, await result);
   } catch (error) {
-    // A tool outlives its attempt, and would record what the unwinding handler changes.
-    const effect = run.live.scheduler.operations.get(key);
-    if (kind === "tool" && error instanceof HandlerExit && effect?.scope.running.has(effect))
-      await run.live.until(effect.scope, effect.ended);
     if (!(error instanceof EffectFailed && error.cause instanceof CallFailed)) throw error;
     const original = originalOf(
       unanswered.length ? new AggregateError([error, ...unanswered]) : error,
       error.cause,
     );
     // Until the model has seen this error, a resume may continue the sub-agent or repeat the tool.
-    if (kind === "tool" && (error.cause.origin || (error.cause.outage && !held)))
+    if (kind === "tool" && !held && (error.cause.origin || error.cause.outage))
       conversation.unanswered.push(error);
     if (kind === "model") modelErrors.set(Object(original) as object, error.key);
     if (error.cause.aborted && kind === "model") throw new ModelAborted("", { cause: original });

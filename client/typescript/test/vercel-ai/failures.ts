@@ -143,6 +143,46 @@ cases(0, {
     );
   },
 
+  async "a resume repeats such tools inside sub-agents and steps"({ submit }) {
+    let [broken, paid] = [true, 0];
+    const ask = async (tool: ReturnType<typeof action>) => {
+      const model = scripted(
+        ["tool", "tool"],
+        ({ prompt }) => broken && prompt[1] && Promise.reject(httpError(401)),
+      );
+      return (await generate({ ...loop, model, tools: { tool } })).text;
+    };
+    const pay = action(() => (broken ? Promise.reject(httpError(503)) : (paid++, "paid")));
+    const handle = await submit(
+      (run) => run.step("chat", () => ask(action(() => ask(pay))), { tries: 1 }),
+      1,
+    );
+    await assert.rejects(handle.result(), /scripted/);
+    broken = false;
+    await handle.resume();
+    assert.deepEqual(
+      [String(await handle.result()).replaceAll("text:", ""), paid],
+      ["paid,paid,paid,paid", 4],
+    );
+  },
+
+  async "a resume does not start a held tool again"({ submit }) {
+    let [broken, paid] = [true, 0];
+    const down = scripted([], () => Promise.reject(httpError(401)));
+    const sub = action(async () => (paid++, (await generate({ ...loop, model: down })).text));
+    const model = scripted(
+      ["sub"],
+      ({ prompt }) => broken && prompt[1] && Promise.reject(httpError(401)),
+    );
+    const tools = { sub: { ...sub, metadata: { caxton: { holdFor: "ops" } } } };
+    const handle = await submit(async () => (await generate({ ...loop, model, tools })).text, 1);
+    await assert.rejects(handle.result(), /scripted/);
+    broken = false;
+    await handle.resume();
+    assert.match(String(await handle.result()), /^error-text/);
+    assert.equal(paid, 1);
+  },
+
   async "long: a resume continues the sub-agents of an outage"({ submit }) {
     let [broken, paid] = [true, 0];
     const failing = (tools: string[]) =>

@@ -114,7 +114,10 @@ cases(0, {
         return (state.busy = false);
       });
       try {
-        await generate({ ...loop, model: scripted(["quick", "slow"]), tools: { quick, slow } });
+        await Promise.all([
+          generate({ ...loop, model: scripted(["quick", "slow"]), tools: { quick, slow } }),
+          run.sleep("beside", "1s"),
+        ]);
       } finally {
         state.turns++;
       }

@@ -23,6 +23,7 @@ from caxton._agent_context.roots import Captured, captured_by
 from caxton._agent_context.snapshot import Snapshot
 from caxton._agent_context.unlinked import Unlinked
 from caxton._agent_context.values import Roots, freeze_graph
+from caxton._engine.unwinding import mark_tool
 from caxton.run.run import Run
 
 
@@ -81,6 +82,8 @@ class ContextLog(WatchingLog):
     ) -> Iterator[list[Change]]:
         """Collects a call's own changes, and those meanwhile whose origin cannot be seen."""
         changes = self._begin(recorded, earlier, captured)
+        if self._ids:
+            mark_tool(self._live, earlier.key)
         try:
             host = self._host and self._host.call([], earlier.of(f"{earlier.key}^"))
             with host or nullcontext(changes) as self._hosted[id(changes)]:

@@ -10,7 +10,7 @@ from collections.abc import Awaitable, Callable, Generator, Iterator
 from contextlib import AbstractContextManager, contextmanager, suppress
 from contextvars import Context
 from functools import partial
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, cast
 
 from caxton._agent_context.changes import Change
 from caxton._agent_context.lifetime import is_own
@@ -20,12 +20,9 @@ from caxton._agent_context.origins import surround_callbacks, surround_jobs
 from caxton._agent_context.thread_changes import Job, reaches
 from caxton._engine.invocation import current_invocation
 from caxton._engine.thread_hooks import starter
-from caxton.errors import HandlerExit
 
 if TYPE_CHECKING:
     from caxton._agent_context.context import ContextLog
-
-T = TypeVar("T")
 
 
 class WatchingLog(RestoringLog):
@@ -87,21 +84,6 @@ class WatchingLog(RestoringLog):
             with suppress(Exception):
                 self._compare(own=False)
             self._steps.remove(0)
-
-    async def outcome_of(self, call: Awaitable[T]) -> T:
-        """Calls outlive their attempt, and would record what the unwinding handler changes."""
-        scope = self._live.scope()
-        try:
-            return await call
-        except HandlerExit:
-            # A graph must unwind before its waiting calls can be stopped.
-            if not self._ids or self._live.root.framework:
-                raise
-            keys = {each.key for each in [*self._earlier.values()]}
-            for effect in [*scope.running]:
-                if effect.key in keys:
-                    await self._live.until(scope, effect.ended)
-            raise
 
     def _close_when_over(self, call: int) -> None:
         """An effect outlives its caller, and may even begin a try after the caller has left."""

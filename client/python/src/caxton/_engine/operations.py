@@ -8,6 +8,7 @@ from caxton._engine.invocation import Invocation
 from caxton._engine.loop_hooks import current_activity
 from caxton._engine.scheduler import LOCAL_KINDS
 from caxton._engine.scope import Operation, Waiter
+from caxton._engine.unwinding import wait_for_tools
 from caxton._protocol import Message, pb
 from caxton._runtime import is_blocking, spawn
 from caxton.errors import CaxtonError, FinalFailure, HandlerExit, InvalidArgument, OperationFailed
@@ -137,7 +138,11 @@ async def observe(
                 exchange.watch(operation.key, operation.kind, -1)
                 scope.note_wait()
     if not operation.delivered:
-        raise HandlerExit("the handler or step has returned") if scope.returned else scope.exit()
+        if scope.returned:
+            raise HandlerExit("the handler or step has returned")
+        exit = scope.exit()
+        await wait_for_tools(live, scope, operation)
+        raise exit
     if live.observer:
         live.observer.observed(operation)
 

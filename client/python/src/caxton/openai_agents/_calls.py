@@ -172,7 +172,7 @@ async def record_with_context(
     earlier = earlier_tries(state.run, state.run._live.key_space().prefix + key)
     with log.call(_recorded_changes(state, key), earlier, captured) as changes:
         lost.begin()
-        outcome = await log.outcome_of(record(state, key, call, options, recover_watched))
+        outcome = await record(state, key, call, options, recover_watched)
         try:
             # The first pass restores nothing, but must fail if a replay would.
             for each in () if allows_lost_changes() else outcome.get("context", ()):

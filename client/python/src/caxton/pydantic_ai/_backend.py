@@ -166,7 +166,7 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
         effect.is_tool, effect.usage, effect.deps = is_tool, usage, deps
         with deps.call():
             try:
-                payload = await deps.outcome_of(call_local(live, operation, effect.run))
+                payload = await call_local(live, operation, effect.run)
             except EffectFailed as failure:
                 with suppress(ValueError):  # Not every failure has a record.
                     record = json.loads(live.history.entries[operation.key].result)

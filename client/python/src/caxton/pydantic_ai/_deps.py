@@ -45,9 +45,6 @@ class ToolDeps:
             self._lost.begin()
             yield
 
-    def outcome_of(self, call: Awaitable[Any]) -> Awaitable[Any]:
-        return self._log.outcome_of(call) if self._log else call
-
     async def watch(self, work: Callable[[], Awaitable[object]]) -> object:
         check_repeat(self._run, self._key)
         if not self._log:
