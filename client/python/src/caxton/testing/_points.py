@@ -1,6 +1,7 @@
 """Finds a point of one run again in another, whose keys and timing may differ."""
 
 from collections import Counter
+from collections.abc import Hashable
 
 EVERY = "every"
 
@@ -8,11 +9,11 @@ EVERY = "every"
 class Points:
     """The points of one kind that a run has passed."""
 
-    def __init__(self, target: tuple[str, int, str] = None) -> None:
+    def __init__(self, target: Hashable = None) -> None:
         self.target = target
         # Keys can be random and concurrent calls end in any order, so the best name comes first.
         self.names: dict[tuple[str, int, str], tuple[Hashable, ...]] = {}
-        self._twins: Counter[tuple[str, int, str]] = Counter()
+        self._twins: Counter[Hashable] = Counter()
 
     def reach(self, id: tuple[str, int, str], *paths: Hashable) -> bool:
         """Returns whether to interrupt the run here."""
