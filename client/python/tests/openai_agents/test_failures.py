@@ -44,10 +44,10 @@ def test_a_tool_is_tried_with_one_key_before_the_model_sees_its_error(start, tri
     @function_tool(failure_error_function=lambda _, error: repr(error))
     def refund():
         paid.append(current_call().idempotency_key)
-        raise TimeoutError("slow")
+        raise ValueError("declined")
 
     handle = start(lambda: ask(Agent("clerk", tools=[refund]), calling("refund")))
-    assert handle.result_sync(20) == "TimeoutError('slow')"
+    assert handle.result_sync(20) == "ValueError('declined')"
     assert paid == paid[:1] * tries
 
 
@@ -156,7 +156,8 @@ def test_a_back_off_does_not_forget_an_interruption(app, api, caxton_server, int
     @with_options(tries=3, backoff=1000)
     @function_tool(failure_error_function=lambda *_: "failed")
     async def refund():
-        paid.append(current_call().idempotency_key)
+        # Reading the key would keep the timeouts in doubt even without an interruption.
+        paid.append(current_call().number)
         if interrupted and len(paid) == 1:
             await asyncio.Event().wait()
         if len(paid) <= 3:
@@ -175,7 +176,7 @@ def test_a_back_off_does_not_forget_an_interruption(app, api, caxton_server, int
         until(lambda: any("retry" in entry.key for entry in handle.history_sync()))
     with app.worker():
         until(lambda: (caxton_server.advance(1000), handle.done_sync())[1])
-    expected = ("paid", paid[:1] * 4) if interrupted else ("failed", paid[:1] * 3)
+    expected = ("paid", [1, 2, 3, 4]) if interrupted else ("failed", [1, 2, 3])
     assert (handle.result_sync(20), paid) == expected
 
 
@@ -196,6 +197,35 @@ def test_the_timeout_option_is_reported_to_the_model(start):
 
     handle = start(lambda: ask(Agent("clerk", tools=[hang]), calling("hang")))
     assert handle.result_sync(20) == "TimeoutError"
+
+
+@pytest.mark.parametrize("options", [{}, {"tries": 2, "backoff": 0}])
+def test_a_tool_that_uses_its_key_repeats_a_lost_response(start, options):
+    keys, errors = [], [ConnectionRefusedError, ConnectionResetError]
+
+    @with_options(**options)
+    @function_tool
+    async def pay():
+        keys.append(current_call().idempotency_key)
+        if errors:
+            raise errors.pop()
+        return "paid"
+
+    handle = start(lambda: ask(Agent("clerk", tools=[pay]), calling("pay")))
+    assert (handle.result_sync(20), len(keys), len(set(keys))) == ("paid", 3, 1)
+
+
+@long
+def test_a_tool_that_uses_its_key_is_repeated_after_the_frameworks_timeout(start):
+    keys = []
+
+    @function_tool(timeout=0.5)
+    async def pay():
+        keys.append(current_call().idempotency_key)
+        return "paid" if keys[1:] else await asyncio.Event().wait()
+
+    handle = start(lambda: ask(Agent("clerk", tools=[pay]), calling("pay")))
+    assert (handle.result_sync(20), len(keys), len(set(keys))) == ("paid", 2, 1)
 
 
 @long

@@ -61,8 +61,9 @@ export async function recordCall(
   const entry = conversation.entry(name);
   // A resume resets the counts, but not the number of the try.
   const forgiven = entry ? Math.max(0, entry.tries - entry.failures - entry.unknowns) : 0;
-  const interrupted = kind === "tool" && entry?.state === pb.EffectState.UNKNOWN;
+  let interrupted = kind === "tool" && entry?.state === pb.EffectState.UNKNOWN;
   let inDoubt = false;
+  let readKey = false;
   const unanswered = kind === "model" ? conversation.unanswered.splice(0) : [];
   const hasFailed = (error: unknown, number: number) => {
     if (error instanceof HandlerExit || error instanceof EffectUnknown || asksForLater(error))
@@ -74,6 +75,8 @@ export async function recordCall(
     const unclear = verdict.transient || verdict.kind >= Kind.SUSPECT || verdict.status === 409;
     // A sub-agent's failure is recorded, so every further try would end with it too.
     const recorded = modelErrors.has(error as object);
+    // The model would call again with a new key, which defeats the one that the tool has sent.
+    interrupted ||= kind === "tool" && readKey && verdict.kind === Kind.UNKNOWN && !recorded;
     if ((inDoubt || (interrupted && unclear && !recorded)) && !held) return false;
     const tries =
       options.tries ?? ((retryIf ?? verdict.retryAfter) === undefined ? 1 : TRIES_DEFAULT);
@@ -91,9 +94,15 @@ export async function recordCall(
     }
     previous = call;
     if (call.number > 1) skipEarlierTries(run.live);
+    const watched = new Proxy(call, {
+      get(target, field): unknown {
+        readKey ||= field === "idempotencyKey";
+        return Reflect.get(target, field);
+      },
+    });
     let value;
     try {
-      value = await body(call, signal ? AbortSignal.any([signal, call.signal]) : call.signal);
+      value = await body(watched, signal ? AbortSignal.any([signal, call.signal]) : call.signal);
     } catch (error) {
       inDoubt ||= kind === "tool" && error instanceof EffectUnknown;
       if (!hasFailed(error, call.number)) throw error;

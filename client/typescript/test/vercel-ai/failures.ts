@@ -166,6 +166,21 @@ cases(0, {
     );
   },
 
+  async "a lost response is repeated only by a tool that uses its key"({ call }) {
+    const keys: string[] = [];
+    const errors = [httpError(504), httpError(409)];
+    const pay = action(() => {
+      keys.push(currentCall()!.idempotencyKey);
+      return errors.length ? Promise.reject(errors.shift()!) : "paid";
+    });
+    const tools = { pay, search: action(() => Promise.reject(httpError(504))) };
+    const text = await call(
+      async () => (await generate({ ...loop, model: scripted(["pay", "search"]), tools })).text,
+    );
+    assert.match(String(text), /^text:paid,error-text/);
+    assert.deepEqual([keys.length, new Set(keys).size], [3, 1]);
+  },
+
   async "a resume does not start a held tool again"({ submit }) {
     let [broken, paid] = [true, 0];
     const down = scripted([], () => Promise.reject(httpError(401)));

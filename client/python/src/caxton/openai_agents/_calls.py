@@ -48,6 +48,17 @@ class CallFailed(FinalFailure):
     """Its cause ended the last try."""
 
 
+class _WatchedCall(EffectCall):
+    def __getattribute__(self, name: str) -> Any:
+        if name == "idempotency_key":
+            vars(self)["_read_key"] = True
+        return super().__getattribute__(name)
+
+
+def has_read_key() -> bool:
+    return "_read_key" in vars(current_call())
+
+
 def current_call() -> EffectCall:
     """Returns the running tool's call, which has its idempotency key."""
     if (call := _call.get()) is None:
@@ -97,10 +108,15 @@ async def record(
         return call.number % tries == 0 or policy.is_final(error)
 
     async def call_once(call: EffectCall) -> Record:
+        nonlocal interrupted
+        call.__class__ = _WatchedCall
         with setting(_call, call), setting(current, None):
             try:
                 outcome: Record | None = await asyncio.wait_for(body(), policy._limit)
             except Exception as error:
+                # The model would call again with a new key, which defeats the one that was sent.
+                if recover and has_read_key() and options.get("hold_for") is None:
+                    interrupted |= classify(error).kind is Kind.UNKNOWN
                 if not is_last(call, error):
                     if interrupted:
                         await state.run._value(_INTERRUPTED, lambda: "true")

@@ -24,6 +24,7 @@ from caxton.openai_agents import _approvals
 from caxton.openai_agents._calls import (
     Record,
     check,
+    has_read_key,
     record_with_context,
     resolved,
     was_interrupted,
@@ -134,7 +135,9 @@ async def _invoke(state: State, tool: FunctionTool, context: Any, arguments: str
     return await _record(state, key, tool, context, arguments)
 
 
-async def _within_timeout(tool: FunctionTool, context: Any, arguments: str) -> Any:
+async def _within_timeout(
+    tool: FunctionTool, context: Any, arguments: str, recorded: bool = False
+) -> Any:
     if (seconds := tool.timeout_seconds) is None:
         return await tool.on_invoke_tool(context, arguments)
     work = asyncio.ensure_future(tool.on_invoke_tool(context, arguments))
@@ -144,7 +147,7 @@ async def _within_timeout(tool: FunctionTool, context: Any, arguments: str) -> A
         if not work.cancelled():  # The tool itself has raised it.
             return work.result()
         error = agents.ToolTimeoutError(tool.name, seconds)
-        if tool.timeout_behavior == "raise_exception":
+        if tool.timeout_behavior == "raise_exception" or (recorded and has_read_key()):
             raise error from cause
         report = tool.timeout_error_function
         return await resolved(report(context, error)) if report else str(error)
@@ -165,7 +168,7 @@ async def _record(state: State, key: str, tool: FunctionTool, context: Any, argu
 
     async def call(own: Any) -> Record:
         with _own_threads():
-            result = await _within_timeout(raising, own, arguments)
+            result = await _within_timeout(raising, own, arguments, recorded=True)
         # An MCP tool leaves its custom data on the context.
         left = {k: v for k, v in vars(own).items() if vars(context).get(k) is None}
         data = {k: freeze(v) for k, v in left.items() if isinstance(v, dict)}
