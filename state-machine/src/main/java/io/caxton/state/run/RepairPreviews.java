@@ -127,11 +127,12 @@ public final class RepairPreviews {
           line.setReason(
               "the handler continued after this failure, as far as '"
                   + decision.because()
-                  + "'; it is retried if it turns out to end the run, or with --retry "
+                  + "'; it is retried if it turns out to end the run and no later call has acted,"
+                  + " or with --retry "
                   + entry.getKey());
       case KEEP_ACTED_ON ->
           line.setReason(
-              "it ended the run and will do so again, because '"
+              "it is kept and may end the run again, because '"
                   + decision.because()
                   + "' may have acted on it; if that call does not matter, resume with --retry "
                   + entry.getKey());
