@@ -1,25 +1,26 @@
 package example;
 
-import com.google.protobuf.ByteString;
 import dev.langchain4j.agent.tool.Tool;
 import dev.langchain4j.model.chat.ChatModel;
+import dev.langchain4j.model.chat.StreamingChatModel;
+import dev.langchain4j.model.chat.response.ChatResponse;
 import dev.langchain4j.model.openai.OpenAiChatModel;
 import dev.langchain4j.service.AiServices;
+import dev.langchain4j.service.TokenStream;
 import dev.langchain4j.service.tool.ToolArgumentsErrorHandler;
 import dev.langchain4j.service.tool.ToolExecutionErrorHandler;
 import io.caxton.client.CaxtonClient;
-import io.caxton.client.agent.Agent;
 import io.caxton.client.agent.EffectPolicy;
-import io.caxton.client.agent.Run;
-import io.caxton.client.agent.TaskContext;
+import io.caxton.client.durable.DurableRun;
+import io.caxton.client.durable.Worker;
+import io.caxton.client.durable.Workflow;
 import io.caxton.client.langchain4j.RecordedModel;
+import io.caxton.client.langchain4j.RecordedStreamingModel;
 import io.caxton.client.langchain4j.RecordedTools;
 import io.caxton.client.run.Budgets;
-import io.caxton.v1.NewQuestion;
-import io.caxton.v1.NewTask;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** A LangChain4j agent whose tools delegate to a sub-agent, ask for approval and pay a refund. */
 public final class RefundDesk {
@@ -27,38 +28,32 @@ public final class RefundDesk {
     String answer(String complaint);
   }
 
+  interface StreamingClerk {
+    TokenStream answer(String complaint);
+  }
+
+  static final Workflow<String, String> COMPLAINT =
+      Workflow.of("complaints", String.class, String.class);
+  static final Workflow<String, String> RESEARCH =
+      Workflow.of("research", String.class, String.class);
+
   /** Pays once for each idempotency key. */
   interface Bank {
     String pay(String idempotencyKey, String order, int cents);
   }
 
-  record Tools(Run run, Bank bank) {
+  record Tools(DurableRun run, Bank bank) {
     @Tool("Finds out what happened to an order")
     String research(String order) {
-      NewTask task =
-          NewTask.newBuilder()
-              .setQueue("research")
-              .setPayload(ByteString.copyFromUtf8(order))
-              .build();
-      return run.delegate("task", task).toStringUtf8();
+      return run.call("task", RESEARCH, order);
     }
 
     @Tool("Refunds an order, if a person agrees")
     String refund(String order, int cents) {
-      NewQuestion question =
-          NewQuestion.newBuilder()
-              .setTo("support")
-              .setText("Refund order " + order + "?")
-              .setPermits("pay " + cents + " cents for " + order)
-              .addAllChoices(List.of("yes", "no"))
-              .setWithinMillis(Duration.ofDays(3).toMillis())
-              .setDefaultAnswer("no")
-              .build();
-      if (!run.ask("approval", question).getAnswer().equals("yes")) {
+      if (!run.approve("approval", "Refund order " + order + "?", cents)) {
         return "refused";
       }
-      return run.textEffect(
-          "pay", EffectPolicy.REPEAT, effect -> bank.pay(effect.idempotencyKey(), order, cents));
+      return run.effect("pay", String.class, call -> bank.pay(call.idempotencyKey(), order, cents));
     }
   }
 
@@ -69,16 +64,14 @@ public final class RefundDesk {
     return OpenAiChatModel.builder().baseUrl(url).apiKey(key).modelName(name).maxRetries(0).build();
   }
 
-  static Agent start(CaxtonClient client, ChatModel model, Bank bank) {
-    return Agent.builder(client)
-        .id("desk")
-        .queues("complaints")
-        .handler(task -> handle(task, model, bank))
+  static Worker start(CaxtonClient client, ChatModel model, Bank bank) {
+    return Worker.builder(client)
+        .handle(COMPLAINT, (run, text) -> handle(run, text, model, bank))
+        .handle(RESEARCH, (run, order) -> "lost in the post")
         .start();
   }
 
-  private static ByteString handle(TaskContext task, ChatModel model, Bank bank) {
-    Run run = task.recorded();
+  private static String handle(DurableRun run, String complaint, ChatModel model, Bank bank) {
     // Model calls wait for this budget: caxton budget put desk tokens 1000000 --every 1d
     EffectPolicy paid =
         EffectPolicy.REPEAT
@@ -86,12 +79,31 @@ public final class RefundDesk {
             .charging(Budgets.charge("desk", "tokens", 4_000));
     Clerk clerk =
         AiServices.builder(Clerk.class)
-            .chatModel(new RecordedModel(run, "model", model, paid))
-            .tools(RecordedTools.list(run, EffectPolicy.REPEAT, new Tools(run, bank)))
+            .chatModel(new RecordedModel(run.untyped(), "model", model, paid))
+            .tools(RecordedTools.list(run.untyped(), EffectPolicy.REPEAT, new Tools(run, bank)))
             .toolArgumentsErrorHandler(ToolArgumentsErrorHandler.sendExceptionMessageToLlm())
             .toolExecutionErrorHandler(ToolExecutionErrorHandler.failInvocationUnlessVisibleToLlm())
             .build();
-    return ByteString.copyFromUtf8(clerk.answer(task.payload().toStringUtf8()));
+    return clerk.answer(complaint);
+  }
+
+  static String stream(DurableRun run, String complaint, StreamingChatModel model, Bank bank) {
+    // The timeout ends a stream that stalls.
+    EffectPolicy policy =
+        EffectPolicy.REPEAT.tries(5, Duration.ofSeconds(1)).timeout(Duration.ofMinutes(5));
+    CompletableFuture<ChatResponse> response = new CompletableFuture<>();
+    AiServices.builder(StreamingClerk.class)
+        .streamingChatModel(
+            new RecordedStreamingModel(run.untyped(), "model", model, policy).saying())
+        .tools(RecordedTools.list(run.untyped(), EffectPolicy.REPEAT, new Tools(run, bank)))
+        .toolExecutionErrorHandler(ToolExecutionErrorHandler.failInvocationUnlessVisibleToLlm())
+        .executeToolsConcurrently()
+        .build()
+        .answer(complaint)
+        .onCompleteResponse(response::complete)
+        .onError(response::completeExceptionally)
+        .start();
+    return response.join().aiMessage().text();
   }
 
   /** Runs the agent with a scripted model, a scripted sub-agent and a simulated bank. */
@@ -102,13 +114,7 @@ public final class RefundDesk {
           return "paid";
         };
     try (CaxtonClient client = CaxtonClient.builder().addresses(addresses).build();
-        ScriptedModel model = new ScriptedModel();
-        Agent researcher =
-            Agent.builder(client)
-                .id("researcher")
-                .queues("research")
-                .handler(task -> ByteString.copyFromUtf8("lost in the post"))
-                .start()) {
+        ScriptedModel model = new ScriptedModel()) {
       start(client, model.client(), bank).awaitStopped();
     }
   }
