@@ -62,6 +62,10 @@ def same_observations(run):
         while repairs and repairs[0] < see["at"]:
             # Law 8 judges what follows the first outcome that a repair has changed.
             changed = {e["key"] for e in run.changed_by(repairs.pop(0))}
+            # The members of a join are read together, so they all wait for one that is retried.
+            for key, node in run.having("all"):
+                members = {key.removesuffix(node["id"]) + each["id"] for each in node["of"]}
+                changed |= members if members & changed else set()
             for sees in expected.values():
                 del sees[next((i for i, e in enumerate(sees) if e["key"] in changed), len(sees)) :]
         observer, sees = (pass_of(see), see["scope"], see["call"]), expected[see["scope"]]
