@@ -45,7 +45,7 @@ def test_a_tool_that_starts_after_its_attempt_has_ended_keeps_its_changes(
         assert (job.submit_sync().result_sync(30), calls) == ([[1], [1]], [1])
 
 
-@pytest.mark.parametrize("beside", [False, True])
+@pytest.mark.parametrize("beside", [None, "waiting", "late"])
 def test_a_tool_does_not_record_what_the_unwinding_handler_changes(app, adapter, beside):
     @app.task
     async def job(run):
@@ -57,8 +57,13 @@ def test_a_tool_does_not_record_what_the_unwinding_handler_changes(app, adapter,
             await asyncio.sleep(0.05 * n)
             context["notes"].append(n)
 
+        async def late():
+            while not (run._live.ended.done or len(context["notes"]) == 2):
+                await asyncio.sleep(0.005)
+            await run.step("late", int)
+
         try:
-            others = [run.sleep("nap", 2)] if beside else []
+            others = [late() if beside == "late" else run.sleep("nap", 2)] if beside else []
             await asyncio.gather(adapter.fan_out(note, [1, 2], context), *others)
         finally:
             context["turns"] += 1

@@ -219,8 +219,11 @@ def test_a_tool_that_uses_its_key_repeats_a_lost_response(start, options):
 def test_a_tool_that_uses_its_key_is_repeated_after_the_frameworks_timeout(start):
     keys = []
 
+    @with_options(tries=3, backoff=0)
     @function_tool(timeout=0.5)
     async def pay():
+        if current_call().number == 2:
+            await asyncio.Event().wait()
         keys.append(current_call().idempotency_key)
         return "paid" if keys[1:] else await asyncio.Event().wait()
 

@@ -16,6 +16,7 @@ import { Scheduler } from "./scheduler.js";
 import { current, Operation, outside, Scope } from "./scope.js";
 import { inCallersTrace } from "./spans.js";
 import type { Host } from "./suspension.js";
+import { afterTools } from "./unwinding.js";
 
 // As many as a run has entries, because each branch behind a limiter must get to release it.
 const LATE_CALLS_MAX = 10_000;
@@ -198,6 +199,8 @@ export class Invocation {
       // A loop that catches everything and tries again would otherwise block the process forever.
       if (error instanceof HandlerExit && ++this.#lateCalls > LATE_CALLS_MAX)
         return new Promise(() => undefined);
+      if (error instanceof HandlerExit && !this.scope().returned)
+        return handled(new Promise((_, reject) => afterTools(this.scope(), () => reject(error))));
       return handled(Promise.reject(asError(error)));
     }
   }

@@ -153,7 +153,7 @@ class Observer<T> implements Waiter {
     else if (scope.returned) this.#reject(new HandlerExit("the handler or step has returned"));
     else {
       const exit = scope.exit();
-      afterTools(scope, operation, () => this.#reject(exit));
+      afterTools(scope, () => this.#reject(exit), operation);
     }
   }
 

@@ -15,12 +15,12 @@ export function markTool(effect?: Operation): void {
 }
 
 /** Calls `unwind` when the scope's tools have ended, or all of its calls wait for the cluster. */
-export function afterTools(scope: Scope, awaited: Operation, unwind: () => void): void {
+export function afterTools(scope: Scope, unwind: () => void, awaited?: Operation): void {
   if (!runningTool(scope)) return unwind();
   outside(() => {
     if (waits.get(scope)?.done !== false) waits.set(scope, Latch.of(waitForTools(scope)));
     const calm = waits.get(scope)!;
-    const own = tools.has(awaited) && calm.wait(Infinity, awaited.ended);
+    const own = awaited && tools.has(awaited) && calm.wait(Infinity, awaited.ended);
     void calm
       .wait(BRANCH_MILLIS)
       .then(() => own)

@@ -15,6 +15,7 @@ interface Internals {
 }
 
 const started = gate();
+const ended = gate();
 
 cases(0, {
   async "the changes of a failing tool do not renew the attempts"({ server }) {
@@ -104,6 +105,7 @@ cases(0, {
       const quick = action(async () => {
         await started.opened;
         (run as unknown as Internals).live.scheduler.fail(new RetryAfter(0));
+        ended.open();
         await new Promise(setImmediate);
         return Object.assign(state, { seen: 1 }).seen;
       });
@@ -117,6 +119,7 @@ cases(0, {
         await Promise.all([
           generate({ ...loop, model: scripted(["quick", "slow"]), tools: { quick, slow } }),
           run.sleep("beside", "1s"),
+          ended.opened.then(() => run.step("late", () => 1)),
         ]);
       } finally {
         state.turns++;

@@ -18,13 +18,11 @@ def mark_tool(live: Invocation, key: str) -> None:
         owner = owner.scope.owner
 
 
-async def wait_for_tools(live: Invocation, scope: Scope, awaited: Operation) -> None:
+async def wait_for_tools(live: Invocation, scope: Scope, awaited: Operation | None = None) -> None:
     """Returns when the scope's tools have ended, or all of its calls wait for the cluster."""
     deadline = time.monotonic() + _BRANCH_SECONDS
-    is_tool = awaited.key in live.tool_keys
-    while not scope.closed and (
-        time.monotonic() < deadline or (is_tool and not awaited.ended.done)
-    ):
+    own = awaited if awaited and awaited.key in live.tool_keys else None
+    while not scope.closed and (time.monotonic() < deadline or (own and not own.ended.done)):
         with live.lock:
             tool = next((each for each in scope.running if each.key in live.tool_keys), None)
             if not tool or all(each.is_idle(True) for each in scope.running):

@@ -56,7 +56,7 @@ class _WatchedCall(EffectCall):
 
 
 def has_read_key() -> bool:
-    return "_read_key" in vars(current_call())
+    return bool(vars(current_call())["_read_key"])
 
 
 def current_call() -> EffectCall:
@@ -110,6 +110,8 @@ async def record(
     async def call_once(call: EffectCall) -> Record:
         nonlocal interrupted
         call.__class__ = _WatchedCall
+        # An interrupted try may have sent the key.
+        vars(call)["_read_key"] = interrupted
         with setting(_call, call), setting(current, None):
             try:
                 outcome: Record | None = await asyncio.wait_for(body(), policy._limit)

@@ -27,7 +27,6 @@ from caxton.openai_agents._calls import (
     has_read_key,
     record_with_context,
     resolved,
-    was_interrupted,
 )
 from caxton.openai_agents._enabled import is_still_enabled
 from caxton.openai_agents._guardrails import recorded_guardrails
@@ -163,7 +162,7 @@ async def _record(state: State, key: str, tool: FunctionTool, context: Any, argu
 
     # Retries and holds need the exception, which the tool would turn into a message.
     raising = framework.set_function_tool_failure_error_function(copy.copy(tool), throw)
-    if options.get("hold_for") is not None or was_interrupted(state, key):
+    if options.get("hold_for") is not None:
         raising.timeout_behavior = "raise_exception"
 
     async def call(own: Any) -> Record:

@@ -16,6 +16,7 @@ from caxton._engine.keys import escape
 from caxton._engine.operations import Work, call_local, observe, start_local, start_remote
 from caxton._engine.results import failed
 from caxton._engine.scope import Operation
+from caxton._engine.unwinding import wait_for_tools
 from caxton._protocol import Message, pb
 from caxton._runtime import is_blocking
 from caxton._time import Duration, from_wall, millis, to_wall
@@ -82,6 +83,7 @@ class Run(RunContext):
         The result is decoded as `returns`, which defaults to the function's return annotation.
         Raises `StepFailed` when its `tries` (5) are used up, or `retry_if` rejects an exception.
         """
+        await self._linger()
         return await call_local(self._live, *self._step(key, function, args, options, False))
 
     @overload
@@ -132,6 +134,7 @@ class Run(RunContext):
         `charges`. With `says`, a text result that the function did not stream is said. Raises
         `EffectFailed` when the tries are used up.
         """
+        await self._linger()
         return await call_local(self._live, *self._effect(key, function, args, options))
 
     @overload
@@ -319,6 +322,11 @@ class Run(RunContext):
             live.spent = _messages(charges)
             live.scheduler.exchange.queue(pb.RunItem(spending=pb.Spending(spent=live.spent)))
             live.scheduler.advance()
+
+    async def _linger(self) -> None:
+        """A call that begins after the end of the attempt unwinds like one that was waiting."""
+        if self._live.ended.done and not self._live.scope().owner:
+            await wait_for_tools(self._live, self._live.root)
 
     def _begin(self, key: str, kind: int, *arguments: Any) -> Operation:
         return self._live.begin(self._prefix, key, kind, *arguments)

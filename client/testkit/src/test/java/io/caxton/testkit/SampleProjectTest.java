@@ -66,7 +66,7 @@ class SampleProjectTest {
             "TaskAgentsTest",
             9,
             "RefundDeskTest",
-            2,
+            3,
             "ShopWorkflowsTest",
             5));
   }
