@@ -12,4 +12,5 @@ import "./vercel-ai/reordering.js";
 import "./vercel-ai/results.js";
 import "./vercel-ai/streams.js";
 import "./vercel-ai/surroundings.js";
+import "./vercel-ai/outages.js";
 import "./vercel-ai/unwinding.js";

@@ -232,10 +232,14 @@ def test_a_tool_that_uses_its_key_is_repeated_after_the_frameworks_timeout(start
 
 
 @long
-def test_a_resume_repeats_a_tool_of_an_outage_that_no_model_has_heard_of(start, api):
+@pytest.mark.parametrize("result", ["paid", "backup"])
+def test_a_resume_repeats_a_tool_of_an_outage_that_no_model_has_heard_of(start, api, result):
     down = [True]
 
-    @function_tool
+    async def report(*_):
+        return "failed" if result == "paid" else await current_run().effect("b", lambda _: result)
+
+    @function_tool(failure_error_function=report)
     async def pay():
         if down:
             raise ConnectionRefusedError
@@ -247,7 +251,7 @@ def test_a_resume_repeats_a_tool_of_an_outage_that_no_model_has_heard_of(start, 
         handle.result_sync(20)
     down.clear()
     handle.resume_sync()
-    assert (handle.result_sync(20), len(api.requests)) == ("paid", 3)
+    assert (handle.result_sync(20), len(api.requests)) == (result, 3)
 
 
 @long

@@ -26,6 +26,7 @@ import { backOff, untilAccepted } from "./pauses.js";
 import { failed, ResultType, type Stored, UNUSABLE, write } from "./results.js";
 import { Operation } from "./scope.js";
 import { asksForLater, STEP_OPTIONS, type StepOptions, Tries, TRIES_DEFAULT } from "./tries.js";
+import { unreadInside } from "./unread.js";
 
 // A failure with this prefix is not retried.
 const FAILED_BY = "failed, says ";
@@ -339,7 +340,12 @@ export class Effect {
     if (free) this.#refund();
     const final = this.#triesMax > 1 && this.#tries.isFinal(error);
     const failure = describe(error, final ? `${FAILED_BY}the handler: ` : "");
-    return this.#end({ number, state: FAILED, failure, result: record(error) });
+    return this.#end({
+      number,
+      state: FAILED,
+      failure,
+      result: record(error, unreadInside(this.live, this.#key)),
+    });
   }
 
   /** A failure without a message is not counted, so the call can run again. */

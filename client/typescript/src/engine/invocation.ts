@@ -65,6 +65,8 @@ export class Invocation {
   continuation?: pb.Continuation;
   /** The last observed outcome when the handler first read each operation's failure. */
   failuresRead?: Map<string, number>;
+  /** For each failed tool, the model call that has yet to respond, or "" if none has begun. */
+  unread?: Map<string, string>;
   /** The last of the effects that wait for a budget, by their charges. */
   budgetLines?: Map<string, Latch>;
   /** What the handler has reported of its task's charges. */

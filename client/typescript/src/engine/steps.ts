@@ -13,6 +13,7 @@ import { admit, backOff, untilResumed } from "./pauses.js";
 import { failed, ResultType, type Stored, UNUSABLE, write } from "./results.js";
 import type { Operation } from "./scope.js";
 import { asksForLater, STEP_OPTIONS, type StepOptions, Tries, TRIES_DEFAULT } from "./tries.js";
+import { unreadInside } from "./unread.js";
 
 const CANCELLED = "cancelled by the handler";
 
@@ -108,7 +109,10 @@ export class Step {
         }
         warn(`step '${operation.key}' failed on try ${++this.#count}: ${describe(error)}`);
         if (this.#count >= (this.options.tries ?? TRIES_DEFAULT) || tries.isFinal(error))
-          return { failure: describe(error), result: record(error) };
+          return {
+            failure: describe(error),
+            result: record(error, unreadInside(live, operation.key)),
+          };
         pause = tries.pause(this.#count, classify(error).retryAfter);
       }
     }

@@ -14,6 +14,7 @@ export const nestedFailures = new WeakMap<Error, readonly string[]>();
 export function failedEntries(
   error: unknown,
   read?: ReadonlyMap<string, number>,
+  unread: [string, string][] = [],
 ): Init<pb.FailedEntry>[] {
   const entries = [];
   const nested = [];
@@ -27,5 +28,6 @@ export function failedEntries(
     for (const inner of [get(each, "errors"), get(each, "cause")].flat())
       if (inner && errors.size < ERRORS_MAX) errors.add(inner);
   }
-  return [...entries, ...nested.map((key) => ({ key }))].slice(0, ERRORS_MAX);
+  const tools = unread.map(([key, reader]) => ({ key, reader, unread: true }));
+  return [...entries, ...nested.map((key) => ({ key })), ...tools].slice(0, ERRORS_MAX);
 }

@@ -21,10 +21,11 @@ export interface Failure {
   readonly cause: Error;
   /** The keys of the recorded failures that caused this one. */
   readonly entries: string[];
+  readonly unread: [tool: string, reader: string][];
 }
 
 /** Returns at most 32 KiB, and never throws. */
-export function record(error: unknown): Uint8Array {
+export function record(error: unknown, unread: [string, string][] = []): Uint8Array {
   const { status, retryAfter } = classify(error);
   const stacks = ["stack", "cause.stack", "cause.cause.stack"].map((path) => text(error, path));
   const entries = attempt(() => failedEntries(error).map(({ key }) => key)) ?? [];
@@ -35,6 +36,7 @@ export function record(error: unknown): Uint8Array {
       status,
       retry_after_millis: retryAfter,
       entries: entries.length ? entries : undefined,
+      unread: unread.length && size > 256 ? Object.fromEntries(unread.slice(-100)) : undefined,
       traceback: stacks
         .filter(Boolean)
         .map((stack) => stack.slice(-size))
@@ -70,6 +72,7 @@ export function read(data: Uint8Array | undefined, failureText: string): Failure
     retryAfter: number("retry_after_millis"),
     traceback,
     cause,
+    unread: Object.entries(Object(get(fields, "unread")) as Record<string, string>),
     entries: [get(fields, "entries")].flat().filter((key) => typeof key === "string"),
   };
 }

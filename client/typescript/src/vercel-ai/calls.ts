@@ -64,7 +64,6 @@ export async function recordCall(
   let interrupted = kind === "tool" && entry?.state === pb.EffectState.UNKNOWN;
   let inDoubt = false;
   let readKey = false;
-  const unanswered = kind === "model" ? conversation.unanswered.splice(0) : [];
   const hasFailed = (error: unknown, number: number) => {
     if (error instanceof HandlerExit || error instanceof EffectUnknown || asksForLater(error))
       return false;
@@ -81,6 +80,14 @@ export async function recordCall(
     const tries =
       options.tries ?? ((retryIf ?? verdict.retryAfter) === undefined ? 1 : TRIES_DEFAULT);
     return number - forgiven >= tries || (retryIf !== undefined && !retryIf(error));
+  };
+  const key = run.live.scope().prefix + conversation.key(name);
+  // Until the model has seen this error, a resume may continue the sub-agent or repeat the tool.
+  const note = (failure: CallFailed) => {
+    if (kind !== "tool" || held || !(failure.origin || failure.outage)) return failure;
+    conversation.unanswered.add(key);
+    if (conversation.exit) conversation.awaitAnswer("");
+    return failure;
   };
   let previous: EffectCall | undefined;
   const once = async (call: EffectCall) => {
@@ -107,25 +114,22 @@ export async function recordCall(
       inDoubt ||= kind === "tool" && error instanceof EffectUnknown;
       if (!hasFailed(error, call.number)) throw error;
       if (wasTurnedAway(error) && !current.getStore()?.said) refund();
-      throw new CallFailed(error, Boolean(signal?.aborted));
+      throw note(new CallFailed(error, Boolean(signal?.aborted)));
     }
     return store(run, value);
   };
-  const key = run.live.scope().prefix + conversation.key(name);
   try {
     const tries = (options.tries ?? TRIES_DEFAULT) + 1;
+    if (kind === "model") conversation.awaitAnswer(key);
     const result = run.effect(conversation.key(name), once, { backoff: 500, ...options, tries });
     if (kind === "tool") markTool(run.live.scheduler.operations.get(key));
-    return load(run, await result);
+    const value = await result;
+    if (kind === "model") conversation.answered();
+    return load(run, value);
   } catch (error) {
     if (!(error instanceof EffectFailed && error.cause instanceof CallFailed)) throw error;
-    const original = originalOf(
-      unanswered.length ? new AggregateError([error, ...unanswered]) : error,
-      error.cause,
-    );
-    // Until the model has seen this error, a resume may continue the sub-agent or repeat the tool.
-    if (kind === "tool" && !held && (error.cause.origin || error.cause.outage))
-      conversation.unanswered.push(error);
+    const original = originalOf(error, error.cause);
+    note(error.cause);
     if (kind === "model") modelErrors.set(Object(original) as object, error.key);
     if (error.cause.aborted && kind === "model") throw new ModelAborted("", { cause: original });
     throw original;

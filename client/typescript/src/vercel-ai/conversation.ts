@@ -20,8 +20,8 @@ export class Conversation {
   /** The number of model calls that have begun. */
   turn = 0;
   exit?: HandlerExit;
-  /** The tools of this turn whose sub-agents have failed. */
-  unanswered: Error[] = [];
+  /** The keys of the tools whose outages no model has responded to. */
+  readonly unanswered = new Set<string>();
   /** The AI SDK sees only recorded aborts, so that a replay stops at the same point. */
   readonly controller = new AbortController();
   readonly outlet = new Outlet(this.controller);
@@ -64,6 +64,16 @@ export class Conversation {
     return this.run.live.history.entries.get(nested ? `${key}/${nested}` : key);
   }
 
+  /** Lets a resume repeat those tools, unless it keeps the outcome of this model call. */
+  awaitAnswer(reader: string): void {
+    for (const key of this.unanswered) (this.run.live.unread ??= new Map()).set(key, reader);
+  }
+
+  answered(): void {
+    for (const key of this.unanswered) this.run.live.unread?.delete(key);
+    this.unanswered.clear();
+  }
+
   /** Runs durable operations in the caller's scope, whichever code is pulling the stream. */
   async within<T>(work: () => Promise<T>): Promise<T> {
     try {
@@ -71,7 +81,10 @@ export class Conversation {
       return await current.run(this.#scope, work);
     } catch (error) {
       // The AI SDK would report this to the model as a tool's error, and continue.
-      if (error instanceof HandlerExit) this.controller.abort((this.exit ??= error));
+      if (error instanceof HandlerExit) {
+        this.awaitAnswer("");
+        this.controller.abort((this.exit ??= error));
+      }
       throw error;
     }
   }

@@ -262,7 +262,7 @@ export class Attempt implements Host, Cached {
     if (this.#stopped || !outcome) return undefined;
     if (live.ended.value instanceof LeaseLost) return release(lease, grant);
     return outcome instanceof Error
-      ? fail(lease, grant, outcome, live.failuresRead)
+      ? fail(lease, grant, outcome, live)
       : complete(lease, grant, outcome, live.commit, live.continuation);
   }
 }

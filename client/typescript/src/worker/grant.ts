@@ -1,4 +1,6 @@
 // Reports how one grant of a task ended.
+import type { Invocation } from "../engine/invocation.js";
+import { allUnread } from "../engine/unread.js";
 import {
   FinalFailure,
   InvalidArgument,
@@ -53,7 +55,7 @@ export async function fail(
   lease: AgentCalls,
   grant: pb.Grant,
   error: Error,
-  failuresRead?: ReadonlyMap<string, number>,
+  live?: Invocation,
 ): Promise<void> {
   if (error instanceof QuotaExceeded) error = error.asRetry();
   if (error instanceof UnreadablePayload) {
@@ -69,7 +71,9 @@ export async function fail(
     delayMillis: retry && Math.max(1, retry.delay),
     message: describe(error),
     traceback: lease.olderCluster ? undefined : truncate(traceback, TRACEBACK_BYTES_MAX),
-    entries: lease.olderCluster ? undefined : failedEntries(error, failuresRead),
+    entries: lease.olderCluster
+      ? undefined
+      : failedEntries(error, live?.failuresRead, live && allUnread(live)),
     final: (error as unknown) instanceof FinalFailure,
   };
   await lease.retry(() => lease.failures.add(failure));

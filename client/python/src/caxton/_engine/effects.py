@@ -14,6 +14,7 @@ from caxton._engine.operations import Dropped
 from caxton._engine.results import UNUSABLE, ResultType, Unusable, failed, write
 from caxton._engine.scope import Operation
 from caxton._engine.tries import TRIES_DEFAULT, Tries, asks_for_later
+from caxton._engine.unread import unread_inside
 from caxton._failures import Kind
 from caxton._log import describe, log
 from caxton._protocol import Message, pb
@@ -281,7 +282,12 @@ class Effect:
                 self._refund(call)
             final = self._tries_max() > 1 and self.body.is_final(error)
             failure = describe(error, _FAILED_BY + "the handler: " if final else "")
-            await self._end(call, _FAILED, failure=failure, result=_failures.record(error))
+            await self._end(
+                call,
+                _FAILED,
+                failure=failure,
+                result=_failures.record(error, unread_inside(self.live, self._key)),
+            )
 
     async def _not_made(self, call: EffectCall) -> None:
         # A failure without a message is not counted, so the call can run again.

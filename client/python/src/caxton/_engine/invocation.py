@@ -73,6 +73,8 @@ class Invocation:
         self.unread_signals = UnreadSignals()
         # The last observed outcome when the handler first read each started operation's failure.
         self.failures_read: dict[str, int] = {}
+        # For each failed tool, the model call that has yet to respond, or "" if none has begun.
+        self.unread: dict[str, str] = {}
         # The effects that record changes to the handler's data, and the calls around them.
         self.tool_keys: set[str] = set()
         # Set by a framework that resumes in the middle of the handler, to separate its parts.

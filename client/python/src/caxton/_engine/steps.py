@@ -11,6 +11,7 @@ from caxton._engine.operations import Dropped
 from caxton._engine.results import UNUSABLE, ResultType, Unusable, failed, write
 from caxton._engine.scope import Operation
 from caxton._engine.tries import TRIES_DEFAULT, Tries, asks_for_later
+from caxton._engine.unread import unread_inside
 from caxton._log import describe, log
 from caxton._protocol import Message, pb
 from caxton.errors import FinalFailure, PayloadError, StepFailed, WaitCancelled
@@ -111,7 +112,10 @@ class Step:
                     exc_info=error if last else None,
                 )
                 if last:
-                    record.failure, record.result = describe(error), _failures.record(error)
+                    record.failure, record.result = (
+                        describe(error),
+                        _failures.record(error, unread_inside(live, operation.key)),
+                    )
                     return None
                 seconds = body.pause(record.tries, _failures.classify(error).retry_after)
             await pauses.admit(live, operation)

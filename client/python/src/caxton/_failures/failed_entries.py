@@ -1,7 +1,7 @@
 """Finds the recorded failures that ended a handler, which a resume retries."""
 
 import re
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 
 from caxton._protocol import Message, pb
 from caxton.errors import FinalFailure, OperationFailed
@@ -11,7 +11,9 @@ _EXCEPTIONS_MAX = 100
 _KEY = re.compile(r"[A-Za-z0-9._:/-]{1,128}")
 
 
-def failed_entries(error: BaseException, read: Mapping[str, int]) -> list[Message]:
+def failed_entries(
+    error: BaseException, read: Mapping[str, int], unread: Sequence[tuple[str, str]] = ()
+) -> list[Message]:
     """Stops at each recorded failure, because the handler has handled the ones behind it."""
     entries, errors = [], [error]
     nested: list[str] = []
@@ -21,12 +23,12 @@ def failed_entries(error: BaseException, read: Mapping[str, int]) -> list[Messag
         if isinstance(each, OperationFailed) and _KEY.fullmatch(str(each.key)):
             entries.append(pb.FailedEntry(key=str(each.key), seen=read.get(each.key)))
             nested += vars(each).get("_nested", ())
-            # An adapter lists the earlier failures that this call was meant to handle.
-            errors += vars(each).get("_unhandled", ())
         elif isinstance(members := getattr(each, "exceptions", None), tuple):
             errors += (member for member in members if isinstance(member, BaseException))
         elif each.__cause__:
             errors.append(each.__cause__)
         elif isinstance(each, FinalFailure) and each.__context__:
             errors.append(each.__context__)
-    return [*entries, *(pb.FailedEntry(key=key) for key in nested)][:_EXCEPTIONS_MAX]
+    entries += (pb.FailedEntry(key=key) for key in nested)
+    entries += (pb.FailedEntry(key=key, unread=True, reader=reader) for key, reader in unread)
+    return entries[:_EXCEPTIONS_MAX]

@@ -2,6 +2,7 @@
 
 import json
 import re
+from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from traceback import format_exception
@@ -31,9 +32,10 @@ class Failure:
     cause: BaseException = field(compare=False)
     entries: tuple[str, ...] = ()
     """The keys of the recorded failures that caused this one."""
+    unread: tuple[tuple[str, str], ...] = ()
 
 
-def record(error: BaseException) -> bytes:
+def record(error: BaseException, unread: Sequence[tuple[str, str]] = ()) -> bytes:
     """Returns at most 32 KiB, and never raises."""
     found = classify(error)
     delay, trace, entries = found.retry_after, "", []
@@ -47,6 +49,7 @@ def record(error: BaseException) -> bytes:
             "status": found.status,
             "retry_after_millis": None if delay is None else round(delay * 1000),
             "entries": entries or None,
+            "unread": dict(unread[-100:]) if unread and size > 256 else None,
             "traceback": trace[-2 * size :],
         }
         details = {}
@@ -68,7 +71,7 @@ def read(data: bytes, failure_text: str) -> Failure:
         name, message = _TEXT.findall(failure_text)[0]
         fields = {"type": name, "message": message, "traceback": ""}
     status, millis = fields.get("status"), fields.get("retry_after_millis")
-    entries = fields.get("entries")
+    entries, unread = fields.get("entries"), fields.get("unread")
     return Failure(
         fields["type"],
         fields["message"],
@@ -77,4 +80,5 @@ def read(data: bytes, failure_text: str) -> Failure:
         fields["traceback"],
         rebuild(fields["type"], fields["message"], fields.get("python")),
         tuple(map(str, entries)) if type(entries) is list else (),
+        tuple(unread.items()) if type(unread) is dict else (),
     )

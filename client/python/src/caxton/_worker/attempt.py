@@ -8,6 +8,7 @@ from caxton._engine.invocation import Invocation
 from caxton._engine.observer import Observer
 from caxton._engine.scheduler import Suspended
 from caxton._engine.suspension import Host, Pin, recheck_millis
+from caxton._engine.unread import all_unread
 from caxton._failures.failed_entries import failed_entries
 from caxton._log import log, unwrap
 from caxton._protocol import Message, pb
@@ -291,7 +292,8 @@ class Attempt(Host):
         elif error := ended or self.job.error:
             if not isinstance(error, Suspended):
                 await self._held.fail(
-                    unwrap(error), failed_entries(error, self._live.failures_read)
+                    unwrap(error),
+                    failed_entries(error, self._live.failures_read, all_unread(self._live)),
                 )
         elif (result := self.job.result()) is not None:
             await self._held.complete(result, self._live.commit, self._live.continuation)

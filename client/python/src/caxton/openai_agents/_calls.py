@@ -91,11 +91,14 @@ async def record(
     body: Callable[[], Awaitable[Record]],
     options: Options,
     recover: Recover | None = None,
+    is_model: bool = False,
 ) -> Record:
     """Returns what `body` or `recover` returned, or an operator's result as `note`."""
     tries = options.get("tries") or (TRIES_DEFAULT if options.get("retry_if") else 1)
     policy = tries_for(body, (), options, EffectOptions)
     interrupted = recover is not None and was_interrupted(state, key)
+
+    full_key = state.run._live.key_space().prefix + key
 
     def is_last(call: EffectCall, error: Exception) -> bool:
         held = options.get("hold_for") is not None and classify(error).kind >= Kind.SUSPECT
@@ -128,14 +131,20 @@ async def record(
                 if not streamed and was_turned_away(error):
                     for budget, unit, _ in call._reserved:
                         call.spent(budget, unit, 0)
+                begun = len(keys := state.run._live.scope().keys)
                 if (outcome := await recover(error) if recover else None) is None:
+                    if state.parent and is_model:
+                        state.parent.note_failure(full_key, state)
                     raise CallFailed(describe(error)) from error
                 # Until the model has seen this error, a resume may run the tool again.
                 outage = was_turned_away(error) and not outcome.get("context")
-                resumable = outage or "_unhandled" in vars(error)
-                if resumable and options.get("hold_for") is None:
+                resumable = outage or "_of_model" in vars(error)
+                # An operation of the error function may be a fallback.
+                if resumable and len(keys) == begun and options.get("hold_for") is None:
                     text = json.dumps({_FORMAT: 1, **await split(state.run, outcome)})
                     await state.run._value(f"{_REPORTED}-{call.number}", lambda: text)
+                    # The attempt may end before this failure is delivered.
+                    state.note_failure(full_key, state)
                     raise CallFailed(describe(error)) from error
         return {_FORMAT: 1, **await split(state.run, outcome or {})}
 
@@ -146,7 +155,7 @@ async def record(
         if not (reported := _reported(state, key)):
             error = _as_original(failure)
             raise error from error.__cause__
-        state.unanswered.append(failure)
+        state.note_failure(full_key, state)
         outcome = json.loads(reported.result)
     if isinstance(outcome, dict) and _FORMAT in outcome:
         return joined(state.run, outcome)

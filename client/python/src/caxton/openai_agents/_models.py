@@ -1,5 +1,6 @@
 """Records model calls, charges them to budgets and streams their text."""
 
+import asyncio
 import inspect
 from collections.abc import AsyncIterator, Awaitable, Callable
 from dataclasses import replace
@@ -168,15 +169,22 @@ async def _record(
     options["charges"] = [*_listed(charges), *_listed(options.get("charges", ()))]
     measured = {*_TOKENS, *state.settings.units}
     options["charges"] += _estimates(state.run._grant, measured, options["charges"])
-    unanswered, state.unanswered = state.unanswered, []
+    live = state.run._live
+    state.await_answer(live.key_space().prefix + key)
     try:
-        return await record(state, key, call, options)
+        outcome = await record(state, key, call, options, is_model=True)
     except EffectFailed as error:
-        # If this error ends the task, a resume also continues the sub-agents.
-        vars(error)["_unhandled"] = state.unanswered = unanswered
+        vars(error)["_of_model"] = True
         if state.parent:
-            state.parent.unanswered.append(error)
+            state.parent.note_failure(error.key, state)
         raise
+    except asyncio.CancelledError:
+        # The handler has given up on this agent, and may do its work in another way.
+        if not (live.ended.done or live.root.returned):
+            state.forget_failures()
+        raise
+    state.forget_failures()
+    return outcome
 
 
 def _listed(charges: Any) -> list[Charge]:

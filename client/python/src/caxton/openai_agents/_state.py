@@ -46,8 +46,23 @@ class State:
     enabled: dict[object, bool] = field(default_factory=dict)
     unread: list[object] = field(default_factory=list)
     deciding: asyncio.Lock = field(default_factory=asyncio.Lock)
-    # The failed model calls of sub-agents, to which this run's model has not responded yet.
-    unanswered: list[Exception] = field(default_factory=list)
+    # The failed tools and model calls of sub-agents, to which this run's model has not responded.
+    unanswered: dict[str, State] = field(default_factory=dict)
+
+    def note_failure(self, key: str, owner: State) -> None:
+        self.unanswered[key] = owner
+        if self.run._live.ended.done:
+            self.await_answer("")
+
+    def await_answer(self, reader: str) -> None:
+        """Lets a resume repeat those calls, unless it keeps the outcome of this model call."""
+        self.run._live.unread.update(dict.fromkeys(self.unanswered, reader))
+
+    def forget_failures(self) -> None:
+        while self.unanswered:
+            self.run._live.unread.pop(self.unanswered.popitem()[0], None)
+        if parent := self.parent:
+            parent.unanswered = {k: own for k, own in parent.unanswered.items() if own is not self}
 
     async def key(self, name: str, *identity: object) -> str:
         key = (await self._begun()).key(name, *identity)

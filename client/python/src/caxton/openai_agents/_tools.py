@@ -83,7 +83,12 @@ def recorded_tool(tool: Tool) -> Tool:
         return await _approvals.is_needed(running(), tool, wrapper, json.dumps(args), id)
 
     async def invoke(context: ToolContext[Any], arguments: str) -> Any:
-        return await _invoke(running(), tool, context, arguments)
+        state = running()
+        try:
+            return await _invoke(state, tool, context, arguments)
+        finally:
+            if state.run._live.ended.done:
+                state.await_answer("")
 
     outer = copy.copy(tool)
     outer.on_invoke_tool, outer.timeout_seconds = invoke, None

@@ -4,6 +4,7 @@ import com.google.common.hash.Hashing;
 import dev.langchain4j.exception.InvalidRequestException;
 import dev.langchain4j.exception.ToolArgumentsException;
 import dev.langchain4j.guardrail.OutputGuardrailException;
+import dev.langchain4j.internal.CurrentInvocation;
 import dev.langchain4j.model.ModelProvider;
 import dev.langchain4j.model.chat.Capability;
 import dev.langchain4j.model.chat.ChatModel;
@@ -17,6 +18,7 @@ import io.caxton.client.agent.EffectCall;
 import io.caxton.client.agent.EffectFailed;
 import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.agent.Run;
+import io.caxton.client.agent.effect.LiveRun;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -104,7 +106,11 @@ public final class RecordedModel implements ChatModel {
     String key = name + '/' + sent.number;
     ChatResponse response;
     try {
-      response = call.perform(run, key, policy);
+      Supplier<ChatResponse> perform = () -> call.perform(run, key, policy);
+      response =
+          run instanceof LiveRun live
+              ? live.ending().answering(CurrentInvocation.invocationId(), key, perform)
+              : perform.get();
     } catch (EffectFailed failed) {
       throw originalExceptions ? RecordedCall.original(failed) : failed;
     } finally {

@@ -1,5 +1,6 @@
 package io.caxton.client.langchain4j;
 
+import com.google.common.base.Throwables;
 import dev.langchain4j.agent.tool.ToolExecutionRequest;
 import dev.langchain4j.invocation.InvocationContext;
 import dev.langchain4j.invocation.InvocationParameters;
@@ -9,6 +10,8 @@ import dev.langchain4j.service.tool.ToolExecutor;
 import io.caxton.client.agent.EffectFailed;
 import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.agent.Run;
+import io.caxton.client.agent.effect.LiveRun;
+import io.caxton.client.agent.failure.Classifier;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -72,6 +75,11 @@ record RecordedToolExecutor(
     }
   }
 
+  /** A sub-agent's outage lies behind the recorded failure of its model. */
+  private static boolean isOutage(EffectFailed failed) {
+    return Throwables.getCausalChain(failed).stream().anyMatch(Classifier::wasTurnedAway);
+  }
+
   private ToolExecutionResult perform(
       ToolExecutionRequest request, InvocationContext context, Supplier<ToolExecutionResult> work) {
     String name =
@@ -91,6 +99,12 @@ record RecordedToolExecutor(
             return call.perform(run, prefix + numbers.next(prefix, request, byAiService), policy);
           });
     } catch (EffectFailed failed) {
+      if (run instanceof LiveRun live
+          && byAiService
+          && policy.hold().isEmpty()
+          && isOutage(failed)) {
+        live.ending().toolFailed(context.invocationId(), failed);
+      }
       throw RecordedCall.original(failed);
     } finally {
       changes.release();

@@ -5,6 +5,7 @@ import io.caxton.text.Envelope;
 import io.caxton.v1.EffectState;
 import io.caxton.v1.EntryKind;
 import io.caxton.v1.FailedAttempt;
+import io.caxton.v1.FailedEntry;
 import io.caxton.v1.RecordedEffect;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -57,6 +58,7 @@ final class RepairPlan {
 
   private final HistoryOutline outline;
   private final NavigableMap<String, Long> reported;
+  private final Map<String, String> readers = new HashMap<>();
   private final List<String> forced;
   private final Predicate<String> hasChild;
 
@@ -66,6 +68,9 @@ final class RepairPlan {
     this.forced = forced;
     this.hasChild = hasChild;
     reported = new TreeMap<>(fatal(last));
+    last.getEntriesList().stream()
+        .filter(FailedEntry::getUnread)
+        .forEachOrdered(entry -> readers.put(entry.getKey(), entry.getReader()));
     plan("", reported);
   }
 
@@ -74,12 +79,11 @@ final class RepairPlan {
    * them.
    */
   static Map<String, Long> fatal(FailedAttempt last) {
-    Map<String, Long> fatal =
-        last.getEntriesCount() == 0 ? namedIn(last.getMessage()) : new LinkedHashMap<>();
-    last.getEntriesList()
-        .forEach(
-            entry ->
-                fatal.put(entry.getKey(), entry.getSeen() > 0 ? entry.getSeen() : Long.MIN_VALUE));
+    List<FailedEntry> raised =
+        last.getEntriesList().stream().filter(entry -> !entry.getUnread()).toList();
+    Map<String, Long> fatal = raised.isEmpty() ? namedIn(last.getMessage()) : new LinkedHashMap<>();
+    raised.forEach(
+        entry -> fatal.put(entry.getKey(), entry.getSeen() > 0 ? entry.getSeen() : Long.MIN_VALUE));
     return fatal;
   }
 
@@ -141,6 +145,7 @@ final class RepairPlan {
       }
     }
     from = Math.min(from, planOthers(items, batches, fatal.keySet()));
+    from = Math.min(from, planUnread(items, fatal.keySet()));
     for (Item item : items) {
       if (item.seen() >= from
           && item.entry().getOrigin().getTurn() > 0
@@ -286,14 +291,7 @@ final class RepairPlan {
             .max(order);
     Optional<Item> lastFatal =
         reactions.stream().filter(item -> fatal.contains(item.key())).max(order);
-    Optional<Item> lastRace =
-        items.stream()
-            .filter(
-                item ->
-                    item.entry().getState() == EffectState.EFFECT_STATE_DONE
-                        && (item.is(EntryKind.ENTRY_KIND_SLEEP)
-                            || item.is(EntryKind.ENTRY_KIND_ANY)))
-            .max(Comparator.comparingLong(Item::rank));
+    Optional<Item> lastRace = lastRace(items);
     long first = Long.MAX_VALUE;
     for (Item failure : items) {
       if (isFailure(failure.entry()) && !decisions.containsKey(failure.key())) {
@@ -318,6 +316,52 @@ final class RepairPlan {
       }
     }
     return first;
+  }
+
+  /** Retries the failures that no model has read, and returns the rank of the first. */
+  private long planUnread(List<Item> items, Set<String> fatal) {
+    long first = Long.MAX_VALUE;
+    if (items.stream().anyMatch(item -> fatal.contains(item.key()) && isKept(item))) {
+      return first;
+    }
+    Set<String> kept =
+        items.stream().filter(this::isKept).map(Item::key).collect(Collectors.toSet());
+    long race = lastRace(items).map(Item::rank).orElse(Long.MIN_VALUE);
+    List<Item> unread =
+        items.stream()
+            .filter(
+                item ->
+                    readers.containsKey(item.key())
+                        && item.is(EntryKind.ENTRY_KIND_EFFECT)
+                        && isFailure(item.entry()))
+            .toList();
+    // A reader may be unread itself, so each round can free further failures.
+    for (int round = 0; round < unread.size(); round++) {
+      for (Item item : unread) {
+        String reader = readers.get(item.key());
+        // The handler may have given up on an agent whose model has not failed.
+        if (retries(reader) || (!kept.contains(reader) && fatal.isEmpty() && race <= item.seen())) {
+          decide(item, Verdict.RETRY, "");
+          first = Math.min(first, item.rank());
+        }
+      }
+    }
+    return first;
+  }
+
+  private static Optional<Item> lastRace(List<Item> items) {
+    return items.stream()
+        .filter(
+            item ->
+                item.entry().getState() == EffectState.EFFECT_STATE_DONE
+                    && (item.is(EntryKind.ENTRY_KIND_SLEEP) || item.is(EntryKind.ENTRY_KIND_ANY)))
+        .max(Comparator.comparingLong(Item::rank));
+  }
+
+  private boolean isKept(Item item) {
+    return decisions.containsKey(item.key())
+        ? !retries(item.key())
+        : item.entry().getState() == EffectState.EFFECT_STATE_DONE;
   }
 
   private boolean mayBeReaction(Item item) {

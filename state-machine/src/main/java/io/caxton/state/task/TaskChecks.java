@@ -222,6 +222,11 @@ public final class TaskChecks {
           item,
           "entries",
           request.getFailures(i).getEntriesList().stream().map(FailedEntry::getKey).toList());
+      keys(
+          checks,
+          item,
+          "entries",
+          request.getFailures(i).getEntriesList().stream().map(FailedEntry::getReader).toList());
       long delay = request.getFailures(i).getDelayMillis();
       checks.range(item, "delay_millis", delay, 0, DELAY_MILLIS_MAX);
       if (delay != 0 && request.getFailures(i).getFinal()) {

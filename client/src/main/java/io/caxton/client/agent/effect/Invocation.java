@@ -42,6 +42,7 @@ final class Invocation {
   final Scope root = new Scope(this, "");
   final Scheduler scheduler = new Scheduler(this);
   final OutputWriter output = new OutputWriter(this);
+  final RunEnding ending = new RunEnding(this);
   final AdapterOutcomes adapters = new AdapterOutcomes();
   final ForeignWaits foreignWaits = new ForeignWaits(this);
   final ArgumentGuard arguments = new ArgumentGuard(this);

@@ -28,7 +28,6 @@ import java.util.function.Supplier;
 /** The byte-level run, and the entry to the engine for agents and for the typed API. */
 public final class LiveRun implements Run {
   private final Invocation live;
-  private final RunEnding ending;
 
   /**
    * @param subject names the task or message
@@ -37,7 +36,6 @@ public final class LiveRun implements Run {
    */
   public LiveRun(RunLog log, RunItem.Builder subject, String runId, Host host, Thread handler) {
     live = new Invocation(log, subject, runId, host, handler);
-    ending = new RunEnding(live);
   }
 
   /**
@@ -138,7 +136,7 @@ public final class LiveRun implements Run {
   }
 
   public RunEnding ending() {
-    return ending;
+    return live.ending;
   }
 
   public LocalCalls calls() {

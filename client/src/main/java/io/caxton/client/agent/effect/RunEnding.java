@@ -1,5 +1,8 @@
 package io.caxton.client.agent.effect;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Multimaps;
 import com.google.protobuf.ByteString;
 import io.caxton.client.agent.FinalFailure;
 import io.caxton.client.agent.OperationFailed;
@@ -9,8 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -24,6 +29,10 @@ public final class RunEnding {
 
   private final Invocation live;
   private final Map<String, Integer> failuresRead = new ConcurrentHashMap<>();
+  private final ListMultimap<UUID, String> unanswered =
+      Multimaps.synchronizedListMultimap(ArrayListMultimap.create());
+  private final Map<List<Object>, Runnable> handling = new ConcurrentHashMap<>();
+  private final Map<String, String> readers = new ConcurrentHashMap<>();
   private volatile Optional<Function<Object, ByteString>> inputs = Optional.empty();
   private volatile Optional<ByteString> nextInput = Optional.empty();
   private volatile Optional<Continuation> continuation = Optional.empty();
@@ -37,8 +46,50 @@ public final class RunEnding {
     failuresRead.putIfAbsent(key, position());
   }
 
-  /** The recorded failure that caused this exception, which a resume retries. */
+  /** A tool has met an outage, which the conversation may report to its model. */
+  public void toolFailed(UUID conversation, OperationFailed failure) {
+    for (FailedEntry entry : raised(failure)) {
+      unanswered.put(conversation, entry.getKey());
+      handling.put(place(), () -> unanswered.remove(conversation, entry.getKey()));
+    }
+  }
+
+  /** An effect of a tool's error handler may be a fallback, so the tool must not run again. */
+  void effectBegins(boolean ofAdapter) {
+    Runnable forget = handling.isEmpty() ? null : handling.remove(place());
+    if (forget != null && !ofAdapter) {
+      forget.run();
+    }
+  }
+
+  private List<Object> place() {
+    return List.of(Thread.currentThread(), live.scope());
+  }
+
+  /** Lets a resume repeat those tools, unless it keeps the outcome of this model call. */
+  public <T> T answering(UUID conversation, String key, Supplier<T> modelCall) {
+    List<String> tools = List.copyOf(unanswered.get(conversation));
+    tools.forEach(tool -> readers.put(tool, live.keySpace().prefix + Keys.escape(key)));
+    T response = modelCall.get();
+    unanswered.removeAll(conversation).forEach(readers::remove);
+    return response;
+  }
+
+  /** The recorded failure that caused this exception, and those that no model has read. */
   public List<FailedEntry> failedEntries(Throwable thrown) {
+    Stream<FailedEntry> unread =
+        readers.entrySet().stream()
+            .map(
+                tool ->
+                    FailedEntry.newBuilder()
+                        .setKey(tool.getKey())
+                        .setUnread(true)
+                        .setReader(tool.getValue())
+                        .build());
+    return Stream.concat(raised(thrown).stream(), unread).limit(CAUSES_MAX).toList();
+  }
+
+  private List<FailedEntry> raised(Throwable thrown) {
     return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
         .limit(CAUSES_MAX)
         .filter(OperationFailed.class::isInstance)

@@ -56,6 +56,7 @@ record RandomRepairs(Random random, State state) {
                       each.clearDelayMillis()
                           .setFinal(true)
                           .addEntriesBuilder()
+                          .setUnread(random.nextInt(4) == 0)
                           .setKey(random.nextBoolean() ? "child" : "effect"));
       case AdvanceRunsRequest.Builder advance ->
           advance.getItemsBuilderList().stream()

@@ -1,0 +1,97 @@
+"""A resume repeats the tools whose errors no model has seen, in generated trees of agents."""
+
+import asyncio
+import random
+
+import pytest
+from agents import RunConfig, function_tool
+from agents.testing import ScriptedModel, assistant_message, function_call
+
+from caxton import EffectFailed, EffectUnknown, RunFailed
+from caxton.openai_agents import Agent, CaxtonRunner
+from openai_agents.support import long
+
+SEEDS = [0, *(pytest.param(seed, marks=long) for seed in range(1, 28))]
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_each_tool_pays_once_after_an_outage(app, seed):
+    print(f"seed {seed}")
+    rng, down, paid, payers, errors = random.Random(seed), [True], [], [], []
+    runner = CaxtonRunner(model_options={"tries": 1})
+    ending = ["raise", "doubt", "undo", "replay"][seed % 4]
+
+    async def ask(agent):
+        await runner.run(agent, "go", run_config=RunConfig(tracing_disabled=True))
+        return "ok"
+
+    def payer(name, error):
+        delay = rng.choice([0, 0.05, 0.2])
+        payers.append(name)
+
+        async def pay():
+            await asyncio.sleep(delay)
+            if down and error:
+                raise error
+            paid.append(name)
+            return "ok"
+
+        return function_tool(pay, name_override=name)
+
+    def tool(name):
+        if len(name) > 3 or rng.random() < 0.5:
+            return payer(name, rng.choice([None, ConnectionRefusedError]))
+        helper = agent(name)
+
+        async def delegate():
+            return await ask(helper)
+
+        return rng.choice([helper.as_tool(name, ""), function_tool(delegate, name_override=name)])
+
+    def agent(name, *more):
+        tools = [*(tool(name + each) for each in "abc"), *more]
+        calls = [
+            function_call(
+                each.name,
+                {"input": "go"} if each.params_json_schema["properties"] else {},
+                call_id=each.name,
+            )
+            for each in tools
+        ]
+
+        class Model(ScriptedModel):
+            async def get_response(self, **request):
+                results = [each["output"] for each in request["input"] if "output" in each]
+                if results and down:
+                    raise ConnectionRefusedError
+                errors.extend(each for each in results if each != "ok")
+                output = [assistant_message("ok")] if results else calls
+                return await ScriptedModel([output]).get_response(**request)
+
+        return Agent(name, model=Model([]), tools=tools)
+
+    clerk = agent("t", payer("last", EffectUnknown if ending == "doubt" else None))
+
+    @app.task(backoff=0, attempts=2)
+    async def job(run):
+        try:
+            return await ask(clerk)
+        except EffectFailed as failure:
+            if ending == "undo":
+                await run.effect("undo", lambda call: None)
+            if ending == "replay":
+                raise RuntimeError("uses up the attempts") from failure
+            raise
+
+    with app.worker():
+        with pytest.raises(RunFailed):
+            (handle := job.submit_sync()).result_sync(30)
+        before = [*paid]
+        down.clear()
+        handle.resume_sync()
+        if ending == "undo":
+            with pytest.raises(RunFailed):
+                handle.result_sync(30)
+            assert paid == before
+        else:
+            assert (handle.result_sync(30), errors, sorted(paid)) == ("ok", [], sorted(payers))

@@ -1,0 +1,146 @@
+package io.caxton.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.langchain4j.agent.tool.Tool;
+import dev.langchain4j.agent.tool.ToolExecutionRequest;
+import dev.langchain4j.data.message.AiMessage;
+import dev.langchain4j.data.message.ToolExecutionResultMessage;
+import dev.langchain4j.exception.HttpException;
+import dev.langchain4j.model.chat.ChatModel;
+import dev.langchain4j.model.chat.StreamingChatModel;
+import dev.langchain4j.model.chat.request.ChatRequest;
+import dev.langchain4j.model.chat.response.ChatResponse;
+import dev.langchain4j.model.chat.response.StreamingChatResponseHandler;
+import dev.langchain4j.service.AiServices;
+import dev.langchain4j.service.TokenStream;
+import dev.langchain4j.service.tool.ToolErrorHandlerResult;
+import io.caxton.client.agent.EffectPolicy;
+import io.caxton.client.agent.Run;
+import io.caxton.client.durable.RunHandle;
+import io.caxton.client.langchain4j.RecordedModel;
+import io.caxton.client.langchain4j.RecordedStreamingModel;
+import io.caxton.client.langchain4j.RecordedTools;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A resume repeats the tools whose errors no model has seen. */
+class LangChain4jOutageTest extends WorkflowTestBase {
+  interface Clerk {
+    String answer(String text);
+
+    TokenStream stream(String text);
+  }
+
+  record Tools(Supplier<String> work, Supplier<String> mailer) {
+    @Tool
+    String first() {
+      return work.get();
+    }
+
+    @Tool
+    String mail() {
+      return mailer.get();
+    }
+  }
+
+  private volatile boolean down = true;
+  private boolean fallsBack;
+
+  private String available(String result) {
+    if (down) {
+      throw new HttpException(503, "busy");
+    }
+    return result;
+  }
+
+  private ChatResponse respond(ChatRequest request) {
+    AiMessage message =
+        request.messages().size() == 1
+            ? AiMessage.from(
+                Stream.of("first", "mail")
+                    .map(
+                        name ->
+                            ToolExecutionRequest.builder()
+                                .id(name)
+                                .name(name)
+                                .arguments("{}")
+                                .build())
+                    .toList())
+            : AiMessage.from(
+                available(((ToolExecutionResultMessage) request.messages().get(2)).text()));
+    return ChatResponse.builder().aiMessage(message).build();
+  }
+
+  private String ask(Run run, boolean streams, Supplier<String> work) {
+    ChatModel model =
+        new ChatModel() {
+          @Override
+          public ChatResponse doChat(ChatRequest request) {
+            return respond(request);
+          }
+        };
+    StreamingChatModel streaming =
+        new StreamingChatModel() {
+          @Override
+          public void doChat(ChatRequest request, StreamingChatResponseHandler handler) {
+            handler.onCompleteResponse(respond(request));
+          }
+        };
+    Clerk clerk =
+        AiServices.builder(Clerk.class)
+            .chatModel(new RecordedModel(run, "model", model, EffectPolicy.REPEAT))
+            .streamingChatModel(
+                new RecordedStreamingModel(run, "stream", streaming, EffectPolicy.REPEAT))
+            .tools(
+                RecordedTools.list(run, EffectPolicy.REPEAT, new Tools(work, () -> note("mail"))))
+            .toolExecutionErrorHandler(
+                (error, context) ->
+                    ToolErrorHandlerResult.text(
+                        fallsBack
+                            ? run.textEffect("backup", EffectPolicy.REPEAT, call -> "backup")
+                            : "failed"))
+            .build();
+    if (!streams) {
+      return clerk.answer("go");
+    }
+    CompletableFuture<ChatResponse> response = new CompletableFuture<>();
+    clerk.stream("go")
+        .onCompleteResponse(response::complete)
+        .onError(response::completeExceptionally)
+        .start();
+    return response.join().aiMessage().text();
+  }
+
+  @Test
+  void shouldKeepAFailureThatAnErrorHandlerHasActedOn() throws Exception {
+    fallsBack = true;
+    RunHandle<String> handle =
+        start((run, input) -> ask(run.untyped(), false, () -> available("paid")));
+    assertThatThrownBy(() -> handle.result(PATIENCE)).hasMessageContaining("busy");
+    down = false;
+    handle.resume();
+    assertThat(handle.result(PATIENCE)).isEqualTo("backup");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+  void shouldRepeatAToolDespiteLaterOnes(boolean streams, boolean nested) throws Exception {
+    Supplier<String> pay = () -> note(available("paid"));
+    RunHandle<String> handle =
+        start(
+            (run, input) ->
+                ask(run.untyped(), streams, nested ? () -> ask(run.untyped(), streams, pay) : pay));
+    assertThatThrownBy(() -> handle.result(PATIENCE)).hasMessageContaining("busy");
+    calls.clear();
+    down = false;
+    handle.resume();
+    assertThat(handle.result(PATIENCE)).isEqualTo("paid");
+    assertThat(calls).containsExactly("paid");
+  }
+}

@@ -1,0 +1,63 @@
+// A resume repeats the tools whose errors no model has seen, unless the handler has acted on them.
+import assert from "node:assert/strict";
+import type { ToolSet } from "ai";
+import { action, httpError, loop, scripted } from "../scripted-ai.js";
+import { cases } from "../serving.js";
+import { generate } from "./fixtures.js";
+
+let down = true;
+const paid: string[] = [];
+const pay = action(() => (down ? Promise.reject(httpError(503)) : (paid.push("pay"), "paid")));
+
+async function ask(tools: ToolSet): Promise<string> {
+  const model = scripted(
+    Object.keys(tools),
+    ({ prompt }) => down && prompt[1] && Promise.reject(httpError(401)),
+  );
+  return (await generate({ ...loop, model, tools })).text;
+}
+
+cases(0, {
+  async "an agent that has lost a race keeps its failures"({ submit }) {
+    [down, paid.length] = [true, 0];
+    const handle = await submit(async (run) => {
+      const wait = action(() => run.signal("never"));
+      await Promise.race([ask({ pay, wait }), run.sleep("limit", "2s")]);
+      await run.effect("backup", () => 1);
+      await run.effect("ship", () => "x".repeat(2_000_000));
+    }, 1);
+    await assert.rejects(handle.result(), /unusable/);
+    const tools = (await handle.previewResume()).filter(({ key }) => key.includes("/pay-"));
+    assert.deepEqual(
+      tools.map(({ runsAgain }) => runsAgain),
+      [false],
+    );
+  },
+
+  async "a resume repeats unread failures despite other tools, but not after an undo"({ submit }) {
+    for (const reaction of ["none", "undo", "fallback"]) {
+      [down, paid.length] = [true, 0];
+      const handle = await submit(async (run) => {
+        const late = action(async () => {
+          await run.sleep("nap", "1s");
+          return run.effect("mail", () => "sent");
+        });
+        const beside = run.sleep("beside", 500).then(() => run.effect("other", () => 1));
+        const agent = ask({ pay, sub: action(() => ask({ pay })), late });
+        try {
+          return (await Promise.all([agent, beside]))[0];
+        } catch (error) {
+          if (reaction === "fallback") return ask({ pay });
+          if (reaction === "undo") await run.effect("undo", () => 1);
+          throw error;
+        }
+      }, 1);
+      await assert.rejects(handle.result(), /scripted/);
+      down = false;
+      await handle.resume();
+      if (reaction === "undo") await assert.rejects(handle.result(), /scripted/);
+      else assert.doesNotMatch(String(await handle.result()), /error/);
+      assert.equal(paid.length, { none: 2, undo: 0, fallback: 1 }[reaction], reaction);
+    }
+  },
+});
