@@ -42,6 +42,24 @@ def plan(handle):
     return {entry.key: entry.runs_again for entry in handle.preview_resume_sync()}
 
 
+def test_a_retry_is_rejected_for_a_paused_run_that_has_not_failed(app):
+    @app.task
+    async def job(run: Run):
+        try:
+            await Provider("pay")(run, "pay")
+        except EffectFailed:
+            return await run.approve("skip", "Continue without it?", permits="pay")
+
+    with app.worker():
+        question = (handle := job.submit_sync()).question_sync(timeout=30)
+        handle.pause_sync()
+        with pytest.raises(CaxtonError, match="has not failed, so --retry cannot repeat 'pay'"):
+            handle.resume_sync(retry=["*"])
+        handle.resume_sync()
+        handle.answer_sync(question.key, "yes")
+        assert handle.result_sync(30)
+
+
 def test_a_redrive_keeps_the_id_and_a_handled_failure(app, caxton_server):
     provider = Provider("card", "mail")
 

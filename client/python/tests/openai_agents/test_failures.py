@@ -10,7 +10,7 @@ from responses_server import calling
 from waiting import until
 
 from caxton import current_run
-from caxton.errors import RunFailed
+from caxton.errors import RetryAfter, RunFailed
 from caxton.openai_agents import Agent, CaxtonRunner, current_call, with_options
 from openai_agents.support import answer, ask, long, output_of, paid, pay
 
@@ -278,6 +278,23 @@ def test_a_resume_repeats_such_a_tool_of_a_sub_agent(start, api, as_tool):
     down.clear()
     handle.resume_sync()
     assert (handle.result_sync(20), len(api.requests)) == ("paid", 6)
+
+
+@long
+def test_a_tool_cannot_wait_out_the_recorded_failure_of_its_sub_agent(start, api):
+    @function_tool
+    async def delegate():
+        try:
+            return await ask(Agent("helper"), "a")
+        except openai.APIStatusError:
+            raise RetryAfter(0, charged=False) from None
+
+    api.script += [None, 401]
+    handle = start(lambda: ask(Agent("clerk", tools=[delegate]), calling("delegate")))
+    with pytest.raises(RunFailed, match="every further try"):
+        handle.result_sync(20)
+    handle.resume_sync()
+    assert (handle.result_sync(20), len(api.requests)) == ("a", 4)
 
 
 @long

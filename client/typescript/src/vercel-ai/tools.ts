@@ -1,7 +1,7 @@
 // Records tool calls and the decisions of approval policies. The AI SDK consults the policies one at
 // a time, so questions are asked in `execute`, where they do not delay each other or other tools.
 import type { ToolApprovalStatus } from "ai";
-import { FinalFailure } from "../errors.js";
+import { FinalFailure, RetryAfter } from "../errors.js";
 import { isContainer } from "../json.js";
 import { approve } from "./approvals.js";
 import { enterTool } from "./callers.js";
@@ -146,13 +146,17 @@ export class Tools {
             changes
               .record(call, async () => {
                 enterTool(abortSignal, conversation.run, call);
-                let result = tool.execute!(input, { ...context, abortSignal });
-                if (Symbol.asyncIterator in Object(result)) {
-                  const outputs = result as AsyncIterable<unknown>;
-                  result = undefined;
-                  for await (const output of outputs) result = output;
+                try {
+                  let result = tool.execute!(input, { ...context, abortSignal });
+                  if (Symbol.asyncIterator in Object(result)) {
+                    const outputs = result as AsyncIterable<unknown>;
+                    result = undefined;
+                    for await (const output of outputs) result = output;
+                  }
+                  return await result;
+                } catch (error) {
+                  throw this.#unlessEndless(toolName, error);
                 }
-                return result;
               })
               .finally(variables.record),
           (call) => changes.record(call, variables.record),
@@ -168,6 +172,18 @@ export class Tools {
       { ...tool, execute: tool.execute && execute, needsApproval },
       tool,
     ) as Tool;
+  }
+
+  #unlessEndless(toolName: string, error: unknown): unknown {
+    const { live } = this.conversation.run;
+    // Nothing but the delivery of that failure has happened in this turn of the event loop.
+    const { key, failure } = live.scope().delivering ?? {};
+    if (!(failure && error instanceof RetryAfter && !error.charged)) return error;
+    return live.fail(
+      new FinalFailure(
+        `tool '${toolName}' threw RetryAfter, but every further try would meet the recorded failure of '${key}' again. Resume the run, and give that call more tries instead`,
+      ),
+    );
   }
 
   #decide(call: Call, policy: unknown, ...args: unknown[]): Promise<Decision["status"]> {

@@ -1,6 +1,7 @@
 // A resume repeats the tools whose errors no model has seen, unless the handler has acted on them.
 import assert from "node:assert/strict";
 import type { ToolSet } from "ai";
+import { RetryAfter } from "caxton-sdk";
 import { action, httpError, loop, scripted } from "../scripted-ai.js";
 import { cases } from "../serving.js";
 import { generate } from "./fixtures.js";
@@ -18,6 +19,18 @@ async function ask(tools: ToolSet): Promise<string> {
 }
 
 cases(0, {
+  async "a tool cannot wait out the recorded failure of its sub-agent"({ submit }) {
+    [down, paid.length] = [true, 0];
+    const sub = action(() =>
+      ask({ pay }).catch(() => Promise.reject(new RetryAfter(0, { charged: false }))),
+    );
+    const handle = await submit(() => ask({ sub }), 1);
+    await assert.rejects(handle.result({ timeout: "20s" }), /every further try/);
+    down = false;
+    await handle.resume();
+    assert.deepEqual([await handle.result(), paid], ["text:text:paid", ["pay"]]);
+  },
+
   async "an agent that has lost a race keeps its failures"({ submit }) {
     [down, paid.length] = [true, 0];
     const handle = await submit(async (run) => {

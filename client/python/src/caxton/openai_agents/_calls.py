@@ -25,7 +25,7 @@ from caxton._environment import allows_lost_changes
 from caxton._failures import Kind, classify, was_turned_away
 from caxton._log import describe
 from caxton._protocol import Message, pb
-from caxton.errors import EffectFailed, EffectUnknown, FinalFailure, PayloadError
+from caxton.errors import EffectFailed, EffectUnknown, FinalFailure, PayloadError, RetryAfter
 from caxton.openai_agents._state import Options, State, current, rejection, setting
 from caxton.run.options import EffectOptions, tries_for
 
@@ -119,6 +119,7 @@ async def record(
             try:
                 outcome: Record | None = await asyncio.wait_for(body(), policy._limit)
             except Exception as error:
+                _reject_endless_retry(key, error)
                 # The model would call again with a new key, which defeats the one that was sent.
                 if recover and has_read_key() and options.get("hold_for") is None:
                     interrupted |= classify(error).kind is Kind.UNKNOWN
@@ -222,6 +223,15 @@ class _CallUsage(Usage):
     def add(self, other: Usage) -> None:
         super().add(other)
         self.added.add(other)
+
+
+def _reject_endless_retry(key: str, error: Exception) -> None:
+    cause = error.__cause__ or error.__context__
+    if isinstance(error, RetryAfter) and not error.charged and isinstance(cause, EffectFailed):
+        raise rejection(
+            f"'{key}' raised RetryAfter, but every further try would meet the recorded failure of "
+            f"'{cause.key}' again. Resume the run, and give that call more tries instead"
+        )
 
 
 def _reported(state: State, key: str) -> Message | None:

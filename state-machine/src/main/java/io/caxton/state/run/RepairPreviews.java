@@ -37,7 +37,8 @@ public final class RepairPreviews {
 
   public RepairPreview of(Task task) {
     RepairPreview.Builder preview = RepairPreview.newBuilder();
-    String objection = family.ancestors(task).objection();
+    String objection =
+        family.objectionToRetry(task).orElseGet(() -> family.ancestors(task).objection());
     if (!objection.isEmpty()) {
       return preview.setRejection("The task " + objection + ".").build();
     }

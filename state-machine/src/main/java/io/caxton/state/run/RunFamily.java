@@ -112,6 +112,26 @@ final class RunFamily {
             false);
   }
 
+  /** The handler of a run that has not failed may be in a worker, and has seen its failures. */
+  Optional<String> objectionToRetry(Task task) {
+    if (forced.isEmpty()
+        || task.getRunId().isEmpty()
+        || !task.hasPause()
+        || TaskPhase.hasFailed(task)) {
+      return Optional.empty();
+    }
+    RepairPlan plan = plan(task);
+    return plan.decisions.keySet().stream()
+        .filter(plan::retries)
+        .filter(plan::isForced)
+        .findFirst()
+        .map(
+            key ->
+                "has not failed, so --retry cannot repeat '"
+                    + key
+                    + "'; resume it without that option, or cancel it");
+  }
+
   Ancestors ancestors(Task failed) {
     List<Task> reopened = new ArrayList<>();
     Task child = failed;

@@ -98,6 +98,10 @@ public final class RunRepairs implements TaskFollower {
       revive(fleet, task, index, selected, false);
       noteResume(fleet, task);
     } else if (task.hasPause()) {
+      Optional<String> objection = selected.objectionToRetry(task);
+      if (objection.isPresent()) {
+        return objection.map(text -> Refusals.inUse("task", task.getId(), text));
+      }
       unpause(fleet, task);
     }
     resumeChildrenAfterwards(fleet, task.getRunId(), forced);
