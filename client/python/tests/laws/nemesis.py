@@ -7,7 +7,7 @@ from caxton._protocol import pb
 from laws.evidence import GRACE_SECONDS, WORKER_FAULTS
 from laws.operations import move, pause, version
 
-SHORT_LEASE_SECONDS = 3
+SHORT_LEASE_SECONDS = 6
 AMPLE_BUDGET = 10**9
 
 
