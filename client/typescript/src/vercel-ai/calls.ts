@@ -14,7 +14,7 @@ import type { CallOptions } from "./options.js";
 import { load, store } from "./values.js";
 
 /** The key of the model call that each error has ended. */
-const modelErrors = new WeakMap<object, string>();
+export const modelErrors = new WeakMap<object, string>();
 
 /** The errors of tools that a resume must not run again. */
 export const keptErrors = new WeakSet<object>();
@@ -130,7 +130,8 @@ export async function recordCall(
     if (!(error instanceof EffectFailed && error.cause instanceof CallFailed)) throw error;
     const original = originalOf(error, error.cause);
     note(error.cause);
-    if (kind === "model") modelErrors.set(Object(original) as object, error.key);
+    if (kind === "model")
+      modelErrors.set(Object(original) as object, error.key).set(error, error.key);
     if (error.cause.aborted && kind === "model") throw new ModelAborted("", { cause: original });
     throw original;
   }

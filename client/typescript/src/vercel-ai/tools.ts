@@ -5,7 +5,7 @@ import { FinalFailure, RetryAfter } from "../errors.js";
 import { isContainer } from "../json.js";
 import { approve } from "./approvals.js";
 import { enterTool } from "./callers.js";
-import { recordCall } from "./calls.js";
+import { modelErrors, recordCall } from "./calls.js";
 import { Changes } from "./changes.js";
 import { captured } from "./closures.js";
 import type { Conversation } from "./conversation.js";
@@ -178,7 +178,8 @@ export class Tools {
     const { live } = this.conversation.run;
     // Nothing but the delivery of that failure has happened in this turn of the event loop.
     const { key, failure } = live.scope().delivering ?? {};
-    if (!(failure && error instanceof RetryAfter && !error.charged)) return error;
+    if (!(failure && modelErrors.has(failure) && error instanceof RetryAfter && !error.charged))
+      return error;
     return live.fail(
       new FinalFailure(
         `tool '${toolName}' threw RetryAfter, but every further try would meet the recorded failure of '${key}' again. Resume the run, and give that call more tries instead`,

@@ -227,7 +227,8 @@ class _CallUsage(Usage):
 
 def _reject_endless_retry(key: str, error: Exception) -> None:
     cause = error.__cause__ or error.__context__
-    if isinstance(error, RetryAfter) and not error.charged and isinstance(cause, EffectFailed):
+    is_free = isinstance(error, RetryAfter) and not error.charged
+    if is_free and isinstance(cause, EffectFailed) and "_of_model" in vars(cause):
         raise rejection(
             f"'{key}' raised RetryAfter, but every further try would meet the recorded failure of "
             f"'{cause.key}' again. Resume the run, and give that call more tries instead"

@@ -161,9 +161,11 @@ class Run(RunContext):
 
     async def sleep(self, key: str, duration: Duration) -> None:
         """Suspends the run for at least this long by the cluster's clock."""
+        await self._linger()
         await self._timer(key, millis=millis(duration))._result(sole=True)
 
     async def sleep_until(self, key: str, end: datetime) -> None:
+        await self._linger()
         await self._timer(key, until_wall_millis=to_wall(end))._result(sole=True)
 
     async def start_sleep(self, key: str, duration: Duration) -> Pending[None]:
@@ -181,6 +183,7 @@ class Run(RunContext):
 
         Raises `SignalTimeout` if none arrives in time, and `InvalidSignal` for the wrong type.
         """
+        await self._linger()
         pending = self._receive(key, name, returns, timeout)
         payload = await pending._result(sole=True)
         self._live.unread_signals.received(pending._operation.key)
@@ -206,6 +209,7 @@ class Run(RunContext):
         **options: Unpack[QuestionOptions],
     ) -> Answer:
         """Waits for a person's answer, which is any text if there are no choices."""
+        await self._linger()
         item = pb.RunItem(question=new_question(text, choices, options))
         return await self._remote(key, pb.ENTRY_KIND_QUESTION, item, read_answer)._result(sole=True)
 
@@ -234,6 +238,7 @@ class Run(RunContext):
 
     async def call(self, key: str, function: Function[In, T], input: In | None = None) -> T:
         """Starts a child run and waits for its result. Raises `ChildFailed` if it fails."""
+        await self._linger()
         return await (await self._child(key, function, input, False, True))._result(sole=True)
 
     async def start(

@@ -87,6 +87,9 @@ record RecordedToolExecutor(
             .matcher(request.name())
             .replaceAll(match -> ":" + Integer.toHexString(match.group().hashCode()));
     boolean byAiService = context != null && context.interfaceName() != null;
+    if (run instanceof LiveRun live && byAiService) {
+      live.ending().continues(context.invocationId());
+    }
     ParameterChanges changes = changes(request, context);
     RecordedToolCall call = new RecordedToolCall(tool, changes, work);
     String prefix = key + '/' + name + '/';

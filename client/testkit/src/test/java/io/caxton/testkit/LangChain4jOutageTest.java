@@ -77,6 +77,19 @@ class LangChain4jOutageTest extends WorkflowTestBase {
     return ChatResponse.builder().aiMessage(message).build();
   }
 
+  private static String backup(Run run) {
+    ChatModel model =
+        new ChatModel() {
+          @Override
+          public ChatResponse doChat(ChatRequest request) {
+            return ChatResponse.builder().aiMessage(AiMessage.from("backup")).build();
+          }
+        };
+    return AiServices.create(
+            Clerk.class, new RecordedModel(run, "backup", model, EffectPolicy.REPEAT))
+        .answer("go");
+  }
+
   private String ask(Run run, boolean streams, Supplier<String> work) {
     ChatModel model =
         new ChatModel() {
@@ -100,11 +113,7 @@ class LangChain4jOutageTest extends WorkflowTestBase {
             .tools(
                 RecordedTools.list(run, EffectPolicy.REPEAT, new Tools(work, () -> note("mail"))))
             .toolExecutionErrorHandler(
-                (error, context) ->
-                    ToolErrorHandlerResult.text(
-                        fallsBack
-                            ? run.textEffect("backup", EffectPolicy.REPEAT, call -> "backup")
-                            : "failed"))
+                (error, context) -> ToolErrorHandlerResult.text(fallsBack ? backup(run) : "failed"))
             .build();
     if (!streams) {
       return clerk.answer("go");

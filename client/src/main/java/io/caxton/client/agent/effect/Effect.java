@@ -65,7 +65,6 @@ final class Effect {
     pauses = new TryPauses(live, operation);
     operation.says = policy.says();
     live.arguments.note(operation, call);
-    live.ending.effectBegins(call instanceof AdapterCall);
   }
 
   RecordedEffect run() {

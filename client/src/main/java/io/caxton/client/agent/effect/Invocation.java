@@ -352,6 +352,7 @@ final class Invocation {
     load();
     Scope scope = scope();
     Scope space = keySpace();
+    ending.operationBegins();
     String key = space.prefix + Keys.escape(given);
     synchronized (lock) {
       if (host.isStopped()) {

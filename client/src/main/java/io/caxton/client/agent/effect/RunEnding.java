@@ -31,7 +31,7 @@ public final class RunEnding {
   private final Map<String, Integer> failuresRead = new ConcurrentHashMap<>();
   private final ListMultimap<UUID, String> unanswered =
       Multimaps.synchronizedListMultimap(ArrayListMultimap.create());
-  private final Map<List<Object>, Runnable> handling = new ConcurrentHashMap<>();
+  private final Map<List<Object>, Map.Entry<UUID, String>> handling = new ConcurrentHashMap<>();
   private final Map<String, String> readers = new ConcurrentHashMap<>();
   private volatile Optional<Function<Object, ByteString>> inputs = Optional.empty();
   private volatile Optional<ByteString> nextInput = Optional.empty();
@@ -50,15 +50,23 @@ public final class RunEnding {
   public void toolFailed(UUID conversation, OperationFailed failure) {
     for (FailedEntry entry : raised(failure)) {
       unanswered.put(conversation, entry.getKey());
-      handling.put(place(), () -> unanswered.remove(conversation, entry.getKey()));
+      handling.put(place(), Map.entry(conversation, entry.getKey()));
     }
   }
 
-  /** An effect of a tool's error handler may be a fallback, so the tool must not run again. */
-  void effectBegins(boolean ofAdapter) {
-    Runnable forget = handling.isEmpty() ? null : handling.remove(place());
-    if (forget != null && !ofAdapter) {
-      forget.run();
+  /** An operation of a tool's error handler may be a fallback, so the tool must not run again. */
+  void operationBegins() {
+    Map.Entry<UUID, String> tool = handling.isEmpty() ? null : handling.remove(place());
+    if (tool != null) {
+      unanswered.remove(tool.getKey(), tool.getValue());
+    }
+  }
+
+  /** The conversation makes its next call, so its error handler on this thread has returned. */
+  public void continues(UUID conversation) {
+    if (!handling.isEmpty()) {
+      handling.computeIfPresent(
+          place(), (unused, tool) -> tool.getKey().equals(conversation) ? null : tool);
     }
   }
 
@@ -68,6 +76,7 @@ public final class RunEnding {
 
   /** Lets a resume repeat those tools, unless it keeps the outcome of this model call. */
   public <T> T answering(UUID conversation, String key, Supplier<T> modelCall) {
+    continues(conversation);
     List<String> tools = List.copyOf(unanswered.get(conversation));
     tools.forEach(tool -> readers.put(tool, live.keySpace().prefix + Keys.escape(key)));
     T response = modelCall.get();
