@@ -130,6 +130,7 @@ def test_changes_to_what_another_task_shares_are_not_recorded():
     def log_of(run_id, value):
         live = SimpleNamespace(history=SimpleNamespace(run_id=run_id))
         live.scheduler = SimpleNamespace(operations={})
+        live.tool_keys, live.scope = set(), lambda: SimpleNamespace(owner=None)
         return context.ContextLog(value, SimpleNamespace(_live=live, fence=1))
 
     cart = Cart()

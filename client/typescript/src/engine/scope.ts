@@ -140,6 +140,7 @@ export class Operation implements Ticket {
     outerTurn: 0,
     timerMillis: 0,
     repaired: false,
+    predetermined: false,
   };
   number?: number;
   ready = false;

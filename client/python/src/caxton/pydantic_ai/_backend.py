@@ -133,7 +133,8 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
         data = context.deps if context and (is_tool or handles) else None
         code = _function_of(params) if tool else self._on_events if handles else None
         deps = ToolDeps(run, key, data, code, is_tool)
-        return await self._record(run, key, metered, config, tool, deps, is_model, model)
+        is_event = isinstance(operation_id, EventStreamHandlerId)
+        return await self._record(run, key, metered, config, tool, deps, is_model, model, is_event)
 
     async def _record(
         self,
@@ -145,6 +146,7 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
         deps: ToolDeps,
         is_model: bool,
         model: str | None,
+        is_event: bool,
     ) -> Any:
         """Runs `body` as an effect, with its changes to the usage and deps of a `tool`."""
         is_tool = tool is not None
@@ -161,6 +163,7 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
 
         live, tries = run._live, tries_for(call_once, (), config, EffectOptions)
         operation = run._begin(key, pb.ENTRY_KIND_EFFECT, call_once)
+        operation.origin.predetermined = is_event
         charges, hold_for = config.get("charges", ()), config.get("hold_for")
         effect = AgentEffect(live, operation, tries, Any, charges, None, hold_for, False)
         effect.is_tool, effect.usage, effect.deps = is_tool, usage, deps

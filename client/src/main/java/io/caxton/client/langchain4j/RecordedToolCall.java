@@ -34,15 +34,25 @@ final class RecordedToolCall extends RecordedCall<ToolExecutionResult> {
 
   private final Optional<Type> returnType;
   private final ParameterChanges parameters;
+  private final boolean byAiService;
 
   RecordedToolCall(
-      ToolExecutor tool, ParameterChanges parameters, Supplier<ToolExecutionResult> work) {
+      ToolExecutor tool,
+      ParameterChanges parameters,
+      boolean byAiService,
+      Supplier<ToolExecutionResult> work) {
     super(() -> parameters.watching(work));
     returnType =
         tool instanceof DefaultToolExecutor method
             ? Optional.of(valueType(method.originalMethod()))
             : Optional.empty();
     this.parameters = parameters;
+    this.byAiService = byAiService;
+  }
+
+  @Override
+  public boolean isPredetermined() {
+    return byAiService;
   }
 
   @Override

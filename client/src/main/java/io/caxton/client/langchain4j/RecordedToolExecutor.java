@@ -91,7 +91,7 @@ record RecordedToolExecutor(
       live.ending().continues(context.invocationId());
     }
     ParameterChanges changes = changes(request, context);
-    RecordedToolCall call = new RecordedToolCall(tool, changes, work);
+    RecordedToolCall call = new RecordedToolCall(tool, changes, byAiService, work);
     String prefix = key + '/' + name + '/';
     try {
       return numbers.inScopeOf(

@@ -16,6 +16,7 @@ import dev.langchain4j.model.chat.response.StreamingChatResponseHandler;
 import dev.langchain4j.service.AiServices;
 import dev.langchain4j.service.TokenStream;
 import dev.langchain4j.service.tool.ToolErrorHandlerResult;
+import dev.langchain4j.service.tool.ToolExecutionErrorHandler;
 import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.agent.Run;
 import io.caxton.client.durable.RunHandle;
@@ -51,6 +52,7 @@ class LangChain4jOutageTest extends WorkflowTestBase {
 
   private volatile boolean down = true;
   private boolean fallsBack;
+  private boolean fails;
 
   private String available(String result) {
     if (down) {
@@ -105,7 +107,7 @@ class LangChain4jOutageTest extends WorkflowTestBase {
             handler.onCompleteResponse(respond(request));
           }
         };
-    Clerk clerk =
+    AiServices<Clerk> service =
         AiServices.builder(Clerk.class)
             .chatModel(new RecordedModel(run, "model", model, EffectPolicy.REPEAT))
             .streamingChatModel(
@@ -113,8 +115,14 @@ class LangChain4jOutageTest extends WorkflowTestBase {
             .tools(
                 RecordedTools.list(run, EffectPolicy.REPEAT, new Tools(work, () -> note("mail"))))
             .toolExecutionErrorHandler(
-                (error, context) -> ToolErrorHandlerResult.text(fallsBack ? backup(run) : "failed"))
-            .build();
+                (error, context) ->
+                    ToolErrorHandlerResult.text(fallsBack ? backup(run) : "failed"));
+    if (fails) { // The second tool begins after the first has failed, as it can on a busy machine.
+      service
+          .executeToolsConcurrently(Runnable::run)
+          .toolExecutionErrorHandler(ToolExecutionErrorHandler.failInvocationUnlessVisibleToLlm());
+    }
+    Clerk clerk = service.build();
     if (!streams) {
       return clerk.answer("go");
     }
@@ -135,6 +143,12 @@ class LangChain4jOutageTest extends WorkflowTestBase {
     down = false;
     handle.resume();
     assertThat(handle.result(PATIENCE)).isEqualTo("backup");
+  }
+
+  @Test
+  void shouldNotTakeAnotherToolOfTheResponseForAReaction() throws Exception {
+    fails = true;
+    shouldRepeatAToolDespiteLaterOnes(false, false);
   }
 
   @ParameterizedTest

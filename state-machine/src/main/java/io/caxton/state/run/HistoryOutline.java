@@ -52,6 +52,10 @@ final class HistoryOutline {
       return entry.getOrigin().getSite();
     }
 
+    boolean isPredetermined() {
+      return entry.getOrigin().getPredetermined();
+    }
+
     boolean is(EntryKind kind) {
       return entry.getKind() == kind;
     }

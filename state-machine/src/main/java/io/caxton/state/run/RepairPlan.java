@@ -228,7 +228,10 @@ final class RepairPlan {
             .toList();
     Optional<Item> reaction =
         Stream.concat(
-                later.stream().filter(outline::hasActed).filter(nextItem.negate()),
+                later.stream()
+                    .filter(other -> !other.isPredetermined())
+                    .filter(outline::hasActed)
+                    .filter(nextItem.negate()),
                 cancelled.stream().filter(other -> !other.entry().getChildId().isEmpty()))
             .findFirst();
     if (reaction.isPresent()) {
@@ -373,7 +376,10 @@ final class RepairPlan {
     boolean repeated =
         decisions.containsKey(item.key())
             && decisions.get(item.key()).verdict() == Verdict.REPEAT_STEP;
-    return !Entries.isJoin(entry) && !discarded && !repeated;
+    return !Entries.isJoin(entry)
+        && !discarded
+        && !repeated
+        && (!item.isPredetermined() || isFailure(entry));
   }
 
   private static boolean isFailure(RecordedEffect entry) {

@@ -13,6 +13,11 @@ public interface AdapterCall extends EffectCall<ByteString> {
   /** Returns the exception of the last try. The bytes are empty if none were stored. */
   Optional<RuntimeException> decodeFailure(ByteString stored);
 
+  /** Whether a model's response has asked for this call, whatever has happened since. */
+  default boolean isPredetermined() {
+    return false;
+  }
+
   /** Whether the exception shows that the call was never made, whatever its causes are. */
   boolean neverStarted(Exception thrown);
 

@@ -65,6 +65,11 @@ final class Effect {
     pauses = new TryPauses(live, operation);
     operation.says = policy.says();
     live.arguments.note(operation, call);
+    if (call instanceof AdapterCall adapter && adapter.isPredetermined()) {
+      synchronized (live.lock) {
+        operation.origin = operation.origin.toBuilder().setPredetermined(true).build();
+      }
+    }
   }
 
   RecordedEffect run() {
