@@ -11,7 +11,7 @@ from caxton import EffectFailed, RunFailed
 pydantic_ai = pytest.importorskip("pydantic_ai")
 models = pytest.importorskip("pydantic_ai.models.test")
 
-SEEDS = [0, *(pytest.param(seed, marks=pytest.mark.long) for seed in range(1, 12))]
+SEEDS = [pytest.param(seed, marks=() if seed == 4 else pytest.mark.long) for seed in range(12)]
 
 
 @pytest.mark.parametrize("seed", SEEDS)

@@ -133,8 +133,13 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
         data = context.deps if context and (is_tool or handles) else None
         code = _function_of(params) if tool else self._on_events if handles else None
         deps = ToolDeps(run, key, data, code, is_tool)
-        is_event = isinstance(operation_id, EventStreamHandlerId)
-        return await self._record(run, key, metered, config, tool, deps, is_model, model, is_event)
+        # Only the event that reports a tool's failure can react to it.
+        predetermined = isinstance(operation_id, EventStreamHandlerId) and getattr(
+            params.event, "tool_call_id", ""
+        ) not in _failed_tools(run)
+        return await self._record(
+            run, key, metered, config, tool, deps, is_model, model, predetermined
+        )
 
     async def _record(
         self,
@@ -146,7 +151,7 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
         deps: ToolDeps,
         is_model: bool,
         model: str | None,
-        is_event: bool,
+        predetermined: bool,
     ) -> Any:
         """Runs `body` as an effect, with its changes to the usage and deps of a `tool`."""
         is_tool = tool is not None
@@ -163,7 +168,7 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
 
         live, tries = run._live, tries_for(call_once, (), config, EffectOptions)
         operation = run._begin(key, pb.ENTRY_KIND_EFFECT, call_once)
-        operation.origin.predetermined = is_event
+        operation.origin.predetermined = predetermined
         charges, hold_for = config.get("charges", ()), config.get("hold_for")
         effect = AgentEffect(live, operation, tries, Any, charges, None, hold_for, False)
         effect.is_tool, effect.usage, effect.deps = is_tool, usage, deps
@@ -171,6 +176,8 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
             try:
                 payload = await call_local(live, operation, effect.run)
             except EffectFailed as failure:
+                if tool:
+                    _failed_tools(run).add(tool.tool_call_id)
                 with suppress(ValueError):  # Not every failure has a record.
                     record = json.loads(live.history.entries[operation.key].result)
                     deps.restore(usage.restore(record))
@@ -179,6 +186,11 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
             if settled.startswith("done") and settled != "done, says the kept result":
                 payload = _from_person(payload, is_tool, is_model)
             return deps.restore(usage.restore(joined(run, payload)))
+
+
+def _failed_tools(run: Run) -> set[str | None]:
+    ids: set[str | None] = vars(run._live).setdefault("failed_tool_calls", set())
+    return ids
 
 
 def _function_of(params: Any) -> object:

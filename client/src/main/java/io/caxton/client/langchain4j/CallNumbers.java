@@ -75,6 +75,12 @@ final class CallNumbers {
         .anyMatch(owner -> owner != null && (branch || owner != thread));
   }
 
+  /** Whether a recorded response has made this request, and no tool has run it yet. */
+  static boolean isOutstanding(ToolExecutionRequest request) {
+    Place place = PLACES.get(request);
+    return place != null && !place.used().get();
+  }
+
   boolean isOnOtherThread() {
     return Thread.currentThread().threadId() != creator;
   }

@@ -34,12 +34,12 @@ final class RecordedToolCall extends RecordedCall<ToolExecutionResult> {
 
   private final Optional<Type> returnType;
   private final ParameterChanges parameters;
-  private final boolean byAiService;
+  private final boolean requested;
 
   RecordedToolCall(
       ToolExecutor tool,
       ParameterChanges parameters,
-      boolean byAiService,
+      boolean requested,
       Supplier<ToolExecutionResult> work) {
     super(() -> parameters.watching(work));
     returnType =
@@ -47,12 +47,12 @@ final class RecordedToolCall extends RecordedCall<ToolExecutionResult> {
             ? Optional.of(valueType(method.originalMethod()))
             : Optional.empty();
     this.parameters = parameters;
-    this.byAiService = byAiService;
+    this.requested = requested;
   }
 
   @Override
   public boolean isPredetermined() {
-    return byAiService;
+    return requested;
   }
 
   @Override

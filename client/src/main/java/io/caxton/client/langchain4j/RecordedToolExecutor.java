@@ -87,11 +87,12 @@ record RecordedToolExecutor(
             .matcher(request.name())
             .replaceAll(match -> ":" + Integer.toHexString(match.group().hashCode()));
     boolean byAiService = context != null && context.interfaceName() != null;
-    if (run instanceof LiveRun live && byAiService) {
-      live.ending().continues(context.invocationId());
+    boolean requested = byAiService && CallNumbers.isOutstanding(request);
+    if (run instanceof LiveRun live && requested) {
+      live.ending().toolBegins();
     }
     ParameterChanges changes = changes(request, context);
-    RecordedToolCall call = new RecordedToolCall(tool, changes, byAiService, work);
+    RecordedToolCall call = new RecordedToolCall(tool, changes, requested, work);
     String prefix = key + '/' + name + '/';
     try {
       return numbers.inScopeOf(

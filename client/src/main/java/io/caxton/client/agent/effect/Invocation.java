@@ -352,7 +352,7 @@ final class Invocation {
     load();
     Scope scope = scope();
     Scope space = keySpace();
-    ending.operationBegins();
+    ending.operationBegins(kind);
     String key = space.prefix + Keys.escape(given);
     synchronized (lock) {
       if (host.isStopped()) {

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.caxton.client.agent.FinalFailure;
 import io.caxton.client.agent.OperationFailed;
 import io.caxton.v1.Continuation;
+import io.caxton.v1.EntryKind;
 import io.caxton.v1.FailedEntry;
 import java.util.List;
 import java.util.Map;
@@ -55,15 +56,24 @@ public final class RunEnding {
   }
 
   /** An operation of a tool's error handler may be a fallback, so the tool must not run again. */
-  void operationBegins() {
-    Map.Entry<UUID, String> tool = handling.isEmpty() ? null : handling.remove(place());
+  void operationBegins(EntryKind kind) {
+    if (handling.isEmpty()
+        || kind == EntryKind.ENTRY_KIND_VALUE
+        || kind == EntryKind.ENTRY_KIND_SLEEP) {
+      return;
+    }
+    Map.Entry<UUID, String> tool = handling.remove(place());
     if (tool != null) {
       unanswered.remove(tool.getKey(), tool.getValue());
     }
   }
 
-  /** The conversation makes its next call, so its error handler on this thread has returned. */
-  public void continues(UUID conversation) {
+  /** A model's next tool begins, so an error handler on this thread has returned. */
+  public void toolBegins() {
+    handling.remove(place());
+  }
+
+  private void continues(UUID conversation) {
     if (!handling.isEmpty()) {
       handling.computeIfPresent(
           place(), (unused, tool) -> tool.getKey().equals(conversation) ? null : tool);
