@@ -199,7 +199,7 @@ def test_the_timeout_option_is_reported_to_the_model(start):
     assert handle.result_sync(20) == "TimeoutError"
 
 
-@pytest.mark.parametrize("options", [{}, {"tries": 2, "backoff": 0}])
+@pytest.mark.parametrize("options", [{}, {"tries": 2, "backoff": 0}, {"hold_for": "ops"}])
 def test_a_tool_that_uses_its_key_repeats_a_lost_response(start, options):
     keys, errors = [], [ConnectionRefusedError, ConnectionResetError]
 
@@ -212,6 +212,8 @@ def test_a_tool_that_uses_its_key_repeats_a_lost_response(start, options):
         return "paid"
 
     handle = start(lambda: ask(Agent("clerk", tools=[pay]), calling("pay")))
+    for _ in range(2 if "hold_for" in options else 0):
+        answer(handle, "repeat")
     assert (handle.result_sync(20), len(keys), len(set(keys))) == ("paid", 3, 1)
 
 

@@ -64,14 +64,18 @@ export async function recordCall(
   let interrupted = kind === "tool" && entry?.state === pb.EffectState.UNKNOWN;
   let inDoubt = false;
   let readKey = false;
+  let wasHeld = Boolean(entry?.unknowns);
   const hasFailed = (error: unknown, number: number) => {
     if (error instanceof HandlerExit || error instanceof EffectUnknown || asksForLater(error))
       return false;
     const verdict = classify(error);
-    if (held && verdict.kind >= Kind.SUSPECT) return false;
+    if (held && verdict.kind >= Kind.SUSPECT) {
+      wasHeld = true;
+      return false;
+    }
     if (signal?.aborted || error instanceof FinalFailure) return true;
     // This error does not show that the earlier try failed, and the model would call again.
-    const unclear = verdict.transient || verdict.kind >= Kind.SUSPECT || verdict.status === 409;
+    const unclear = isUnclear(error);
     // A sub-agent's failure is recorded, so every further try would end with it too.
     const recorded = modelErrors.has(error as object);
     // The model would call again with a new key, which defeats the one that the tool has sent.
@@ -111,7 +115,18 @@ export async function recordCall(
     try {
       value = await body(watched, signal ? AbortSignal.any([signal, call.signal]) : call.signal);
     } catch (error) {
+      // A person may have chosen to repeat the call only because its key makes that safe.
+      if (
+        held &&
+        readKey &&
+        wasHeld &&
+        !asksForLater(error) &&
+        !modelErrors.has(error as object) &&
+        isUnclear(error)
+      )
+        throw new EffectUnknown(messageOf(error), { cause: error });
       inDoubt ||= kind === "tool" && error instanceof EffectUnknown;
+      wasHeld ||= inDoubt;
       if (!hasFailed(error, call.number)) throw error;
       if (wasTurnedAway(error) && !current.getStore()?.said) refund();
       throw note(new CallFailed(error, Boolean(signal?.aborted)));
@@ -135,6 +150,11 @@ export async function recordCall(
     if (error.cause.aborted && kind === "model") throw new ModelAborted("", { cause: original });
     throw original;
   }
+}
+
+function isUnclear(error: unknown): boolean {
+  const { transient, kind, status } = classify(error);
+  return kind !== Kind.FINAL && (transient || kind >= Kind.SUSPECT || status === 409);
 }
 
 /** Each try has records of its own, so this one must not wait to reach those of the others. */

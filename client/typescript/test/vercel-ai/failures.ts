@@ -181,6 +181,21 @@ cases(0, {
     assert.deepEqual([keys.length, new Set(keys).size], [3, 1]);
   },
 
+  async "a person is asked again if the repeat of a keyed call meets an outage"({ submit }) {
+    const errors = [httpError(504), httpError(503)];
+    const pay = action(
+      () =>
+        currentCall()!.idempotencyKey && errors.length ? Promise.reject(errors.shift()!) : "paid",
+      { metadata: { caxton: { holdFor: "ops" } } },
+    );
+    const handle = await submit(
+      async () => (await generate({ ...loop, model: scripted(["pay"]), tools: { pay } })).text,
+      1,
+    );
+    for (let asked = 0; asked < 2; asked++) await handle.answer(await handle.question(), "repeat");
+    assert.equal(await handle.result(), "text:paid");
+  },
+
   async "a resume does not start a held tool again"({ submit }) {
     let [broken, paid] = [true, 0];
     const down = scripted([], () => Promise.reject(httpError(401)));

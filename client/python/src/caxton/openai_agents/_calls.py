@@ -123,6 +123,11 @@ async def record(
                 # The model would call again with a new key, which defeats the one that was sent.
                 if recover and has_read_key() and options.get("hold_for") is None:
                     interrupted |= classify(error).kind is Kind.UNKNOWN
+                elif recover and has_read_key() and not isinstance(error, FinalFailure):
+                    # A person may have chosen to repeat only because the key makes that safe.
+                    if interrupted and may_pass(error) and not asks_for_later(error):
+                        raise EffectUnknown(describe(error)) from error
+                    interrupted |= classify(error).kind >= Kind.SUSPECT
                 if not is_last(call, error):
                     if interrupted:
                         await state.run._value(_INTERRUPTED, lambda: "true")
