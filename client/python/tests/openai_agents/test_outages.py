@@ -4,7 +4,7 @@ import asyncio
 import random
 
 import pytest
-from agents import RunConfig, function_tool
+from agents import RunConfig, RunHooks, function_tool
 from agents.testing import ScriptedModel, assistant_message, function_call
 
 from caxton import EffectFailed, EffectUnknown, RunFailed
@@ -95,3 +95,78 @@ def test_each_tool_pays_once_after_an_outage(app, seed):
             assert paid == before
         else:
             assert (handle.result_sync(30), errors, sorted(paid)) == ("ok", [], sorted(payers))
+
+
+@pytest.mark.parametrize("place", ["hook", "stream", "sub-agent"])
+@pytest.mark.parametrize("reaction", ["effect", "agent", "log"])
+def test_a_resume_keeps_an_outage_that_a_fallback_has_followed(app, place, reaction):
+    down, paid, reacted = [True], [], []
+    runner, config = CaxtonRunner(model_options={"tries": 1}), RunConfig(tracing_disabled=True)
+
+    @function_tool
+    def pay():
+        if down:
+            raise ConnectionRefusedError
+        paid.append("pay")
+        return "ok"
+
+    @function_tool
+    def backup():
+        paid.append("backup")
+
+    def agent(tool):
+        async def reply(input):
+            if not any("output" in each for each in input):
+                arguments = {"input": "go"} if tool.name == "sub" else {}
+                return ScriptedModel([[function_call(tool.name, arguments, call_id=tool.name)]])
+            if down and tool is not backup:
+                while not reacted:
+                    await asyncio.sleep(0.01)
+                raise ConnectionRefusedError
+            return ScriptedModel([[assistant_message("ok")]])
+
+        class Model(ScriptedModel):
+            async def get_response(self, **request):
+                return await (await reply(request["input"])).get_response(**request)
+
+            async def stream_response(self, *args, **request):
+                async for event in (await reply(args[1])).stream_response(*args, **request):
+                    yield event
+
+        return Agent(tool.name, model=Model([]), tools=[tool])
+
+    @app.task
+    async def job(run):
+        async def react(result):
+            if result == "ok":
+                return
+            if reaction == "agent":
+                await runner.run(agent(backup), "go", run_config=config)
+            elif reaction == "effect":
+                await run.effect("backup", lambda call: paid.append("backup"))
+            else:
+                await run.step("log", lambda: None)
+            reacted.append(True)
+
+        class Hooks(RunHooks):
+            async def on_tool_end(self, context, agent, tool, result):
+                await react(result)
+
+        if place == "hook":
+            await runner.run(agent(pay), "go", run_config=config, hooks=Hooks())
+        elif place == "sub-agent":
+            sub = agent(pay).as_tool("sub", "", hooks=Hooks())
+            await runner.run(agent(sub), "go", run_config=config)
+        else:
+            stream = runner.run_streamed(agent(pay), "go", run_config=config)
+            async for event in stream.stream_events():
+                if getattr(event, "name", "") == "tool_output":
+                    await react(event.item.output)
+
+    with app.worker():
+        with pytest.raises(RunFailed, match="ConnectionRefusedError"):
+            (handle := job.submit_sync()).result_sync(30)
+        down.clear()
+        handle.resume_sync()
+        handle.result_sync(30)
+    assert paid == ["pay" if reaction == "log" else "backup"]

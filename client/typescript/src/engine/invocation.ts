@@ -298,7 +298,10 @@ export class Invocation {
     scope.queue.add(operation);
     const outer = scope.owner?.origin;
     if (outer) operation.origin.outerTurn = outer.outerTurn || outer.turn;
-    if (kind === pb.EntryKind.EFFECT || kind === pb.EntryKind.CHILD) noteCallSite(operation);
+    if (kind === pb.EntryKind.EFFECT || kind === pb.EntryKind.CHILD) {
+      noteCallSite(operation);
+      scope.noteAction();
+    }
     this.scheduler.advance(scope);
     this.probe?.began(operation, item);
     return operation;

@@ -43,6 +43,8 @@ export class Scope {
   /** The outcome to which its code is reacting. */
   delivering?: Operation;
   timers?: Timers;
+  /** Called when its code, or a step inside it, begins an effect or a child. */
+  onAction?: Set<() => void>;
   /** The OpenTelemetry context in which its code starts. */
   trace?: Context;
   /** When its last `Promise.race` or `Promise.any` was decided. */
@@ -85,6 +87,11 @@ export class Scope {
     this.#controller ??= new AbortController();
     this.#abort();
     return this.#controller.signal;
+  }
+
+  noteAction(): void {
+    this.onAction?.forEach((listener) => listener());
+    if (this.owner?.kind === pb.EntryKind.STEP) this.owner.scope.noteAction();
   }
 
   exit(): HandlerExit {

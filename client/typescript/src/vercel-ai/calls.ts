@@ -56,7 +56,7 @@ export async function recordCall(
   body: (call: EffectCall, signal: AbortSignal) => Promise<unknown>,
   onAbandoned?: (call: EffectCall) => Promise<unknown>,
 ): Promise<unknown> {
-  const { run, signal } = conversation;
+  const { run, signal, outages } = conversation;
   const held = options.holdFor !== undefined;
   const entry = conversation.entry(name);
   // A resume resets the counts, but not the number of the try.
@@ -89,8 +89,8 @@ export async function recordCall(
   // Until the model has seen this error, a resume may continue the sub-agent or repeat the tool.
   const note = (failure: CallFailed) => {
     if (kind !== "tool" || held || !(failure.origin || failure.outage)) return failure;
-    conversation.unanswered.add(key);
-    if (conversation.exit) conversation.awaitAnswer("");
+    outages.add(key);
+    if (conversation.exit) outages.awaitAnswer("");
     return failure;
   };
   let previous: EffectCall | undefined;
@@ -135,13 +135,16 @@ export async function recordCall(
   };
   try {
     const tries = (options.tries ?? TRIES_DEFAULT) + 1;
-    if (kind === "model") conversation.awaitAnswer(key);
-    const result = run.effect(conversation.key(name), once, { backoff: 500, ...options, tries });
+    if (kind === "model") outages.awaitAnswer(key);
+    const result = outages.begin(kind, () =>
+      run.effect(conversation.key(name), once, { backoff: 500, ...options, tries }),
+    );
     if (kind === "tool") markTool(run.live.scheduler.operations.get(key));
     const value = await result;
-    if (kind === "model") conversation.answered();
+    if (kind === "model") outages.answered();
     return load(run, value);
   } catch (error) {
+    if (kind === "model") outages.modelFailed();
     if (!(error instanceof EffectFailed && error.cause instanceof CallFailed)) throw error;
     const original = originalOf(error, error.cause);
     note(error.cause);

@@ -8,6 +8,7 @@ import { ApprovalIds } from "./approval-ids.js";
 import { type Branch, currentBranch } from "./branches.js";
 import { identify, type Request } from "./identity.js";
 import type { DurableOptions } from "./options.js";
+import { Outages } from "./outages.js";
 import { Outlet } from "./outlet.js";
 import { digest } from "./values.js";
 import { Variables } from "./variables.js";
@@ -20,11 +21,10 @@ export class Conversation {
   /** The number of model calls that have begun. */
   turn = 0;
   exit?: HandlerExit;
-  /** The keys of the tools whose outages no model has responded to. */
-  readonly unanswered = new Set<string>();
+  readonly outages: Outages;
   /** The AI SDK sees only recorded aborts, so that a replay stops at the same point. */
   readonly controller = new AbortController();
-  readonly outlet = new Outlet(this.controller);
+  readonly outlet = new Outlet(this.controller, () => this.outages.reveal());
   /** The current `runtimeContext` and `toolsContext`. */
   contexts: unknown[] = [];
   readonly variables = new Variables(this);
@@ -42,6 +42,7 @@ export class Conversation {
     readonly signal?: AbortSignal,
   ) {
     this.#scope = run.live.scope();
+    this.outages = new Outages(run.live, this.#scope);
     this.#branch = currentBranch(run.live);
     // An agent's `prepareCall` may do I/O before the conversation starts.
     process.nextTick(() => (this.#branch = undefined));
@@ -64,16 +65,6 @@ export class Conversation {
     return this.run.live.history.entries.get(nested ? `${key}/${nested}` : key);
   }
 
-  /** Lets a resume repeat those tools, unless it keeps the outcome of this model call. */
-  awaitAnswer(reader: string): void {
-    for (const key of this.unanswered) (this.run.live.unread ??= new Map()).set(key, reader);
-  }
-
-  answered(): void {
-    for (const key of this.unanswered) this.run.live.unread?.delete(key);
-    this.unanswered.clear();
-  }
-
   /** Runs durable operations in the caller's scope, whichever code is pulling the stream. */
   async within<T>(work: () => Promise<T>): Promise<T> {
     try {
@@ -82,7 +73,7 @@ export class Conversation {
     } catch (error) {
       // The AI SDK would report this to the model as a tool's error, and continue.
       if (error instanceof HandlerExit) {
-        this.awaitAnswer("");
+        this.outages.awaitAnswer("");
         this.controller.abort((this.exit ??= error));
       }
       throw error;

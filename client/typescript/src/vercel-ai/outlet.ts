@@ -12,7 +12,10 @@ export class Outlet {
   unread = 0;
   aborted?: { reason: unknown };
 
-  constructor(private readonly controller: AbortController) {}
+  constructor(
+    private readonly controller: AbortController,
+    private readonly onToolError: () => void,
+  ) {}
 
   readonly transform = () => {
     this.attached = true;
@@ -21,6 +24,7 @@ export class Outlet {
         // The AI SDK ends an aborted stream normally, and the handler would act on half a text.
         const reason: unknown = this.controller.signal.reason;
         if (reason instanceof HandlerExit) throw reason;
+        if (part.type === "tool-error") this.onToolError();
         out.enqueue(part);
         if (part.type === "text-delta") this.unread -= part.text.length;
         if (this.aborted && this.unread <= 0) this.controller.abort(this.aborted.reason);

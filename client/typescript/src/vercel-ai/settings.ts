@@ -45,8 +45,11 @@ export function muted(conversation: Conversation, settings: Settings): Settings 
   const all: Settings = { ...settings, ...conversation.approvalIds.callbacks(settings) };
   return mapValues(all, (value, name) =>
     typeof value === "function" && /^(experimental_)?on[A-Z]/.test(name)
-      ? (...args: unknown[]): unknown =>
-          conversation.exit ? undefined : Reflect.apply(value, undefined, args)
+      ? (...args: unknown[]): unknown => {
+          if (conversation.exit) return undefined;
+          conversation.outages.reveal();
+          return Reflect.apply(value, undefined, args);
+        }
       : value,
   ) as Settings;
 }
@@ -102,6 +105,7 @@ export function recorded(conversation: Conversation, settings: Settings): Settin
     prepareStep:
       prepareStep &&
       (async (step) => {
+        conversation.outages.reveal();
         const prepared = await decisions.prepare(prepareStep, { ...step, model });
         const runtimeContext = prepared?.runtimeContext ?? step.runtimeContext;
         conversation.contexts = [runtimeContext, prepared?.toolsContext ?? step.toolsContext];

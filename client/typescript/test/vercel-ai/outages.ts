@@ -4,7 +4,7 @@ import type { ToolSet } from "ai";
 import { RetryAfter } from "caxton-sdk";
 import { action, httpError, loop, scripted } from "../scripted-ai.js";
 import { cases } from "../serving.js";
-import { generate } from "./fixtures.js";
+import { generate, stream } from "./fixtures.js";
 
 let down = true;
 const paid: string[] = [];
@@ -19,6 +19,45 @@ async function ask(tools: ToolSet): Promise<string> {
 }
 
 cases(0, {
+  async "a resume keeps an outage that a fallback has followed"({ submit }) {
+    for (const place of ["onStepFinish", "prepareStep", "stream"])
+      for (const reaction of ["effect", "agent", "log"]) {
+        [down, paid.length] = [true, 0];
+        let release!: () => void;
+        const reacted = new Promise<void>((resolve) => (release = resolve));
+        const model = scripted(
+          ["pay"],
+          ({ prompt }) => down && prompt[1] && reacted.then(() => Promise.reject(httpError(401))),
+        );
+        const settings = { ...loop, model, tools: { pay } };
+        const tools = { backup: action(() => paid.push("backup")) };
+        const handle = await submit(async (run) => {
+          const react = async (parts: { type: string }[] = []): Promise<undefined> => {
+            if (!parts.some(({ type }) => type === "tool-error")) return;
+            if (reaction === "agent")
+              await generate({ ...loop, model: scripted(["backup"]), tools });
+            else if (reaction === "effect") await run.effect("backup", () => paid.push("backup"));
+            else await run.step("log", () => 1);
+            release();
+          };
+          if (place === "onStepFinish")
+            await generate({ ...settings, onStepFinish: ({ content }) => react(content) });
+          else if (place === "prepareStep")
+            await generate({ ...settings, prepareStep: ({ steps }) => react(steps[0]?.content) });
+          else
+            for await (const part of stream({ ...settings, onError() {} }).stream) {
+              if (part.type === "error") throw part.error;
+              await react([part]);
+            }
+        }, 1);
+        await assert.rejects(handle.result(), /scripted/);
+        down = false;
+        await handle.resume();
+        await handle.result();
+        assert.deepEqual(paid, [reaction === "log" ? "pay" : "backup"], `${place} ${reaction}`);
+      }
+  },
+
   async "a tool cannot wait out the recorded failure of its sub-agent"({ submit }) {
     [down, paid.length] = [true, 0];
     const sub = action(() =>

@@ -27,6 +27,7 @@ from caxton._engine.scope import Operation, Scope, Waiter, current_scope
 from caxton._engine.substitutions import SubstitutionGuard
 from caxton._engine.suspension import Host
 from caxton._engine.thread_hooks import starter, watch_threads
+from caxton._engine.witnesses import note_action
 from caxton._log import log
 from caxton._protocol import Message, pb
 from caxton._runtime import Promise, start_io, worker_loop
@@ -331,6 +332,8 @@ class Invocation:
                 space.keys.add(key)
                 operation = self.open(scope, key, kind)
                 operation.rounds = space.rounds
+                if kind in _ACTING_KINDS:
+                    note_action()
                 if kind in _ACTING_KINDS and not scope.owner and not self.framework_keys:
                     try:
                         self.arguments.note(operation, arguments)

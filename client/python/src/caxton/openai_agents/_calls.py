@@ -21,6 +21,7 @@ from caxton._agent_owner import missing_call
 from caxton._agent_parts import joined, split
 from caxton._engine.effect_call import EffectCall
 from caxton._engine.tries import TRIES_DEFAULT, asks_for_later
+from caxton._engine.witnesses import witnesses
 from caxton._environment import allows_lost_changes
 from caxton._failures import Kind, classify, was_turned_away
 from caxton._log import describe
@@ -156,7 +157,8 @@ async def record(
 
     effect: Options = {**options, "tries": tries, "timeout": None}
     try:
-        outcome = await state.run.effect(key, call_once, returns=Any, **effect)
+        with setting(witnesses, () if is_model else state.follows):
+            outcome = await state.run.effect(key, call_once, returns=Any, **effect)
     except EffectFailed as failure:
         if not (reported := _reported(state, key)):
             error = _as_original(failure)

@@ -8,8 +8,9 @@ from agents import OpenAIConversationsSession
 from caxton._agent_context.values import freeze, pack, unpack
 from caxton._agent_parts import joined, split
 from caxton._engine.effect_call import EffectCall
+from caxton._engine.witnesses import witnesses
 from caxton.openai_agents._calls import resolved
-from caxton.openai_agents._state import rejection, running
+from caxton.openai_agents._state import rejection, running, setting
 
 # Without a limit, a session applies that of its settings.
 _ALL = (1 << 31) - 1
@@ -55,7 +56,7 @@ class RecordedSession:
 
         # An earlier turn may have added equal items, and another task may add more after these.
         before = await state.run.step(await state.key("session-count"), copies)
-        outcome = await state.run.effect(await state.key("session-write"), add, look_up=added)
+        outcome = await _record_write(add, added)
         if outcome["in_memory"]:
             if state.run._live.key_space().prefix:
                 raise rejection(
@@ -86,10 +87,15 @@ class RecordedSession:
         async def write(_: EffectCall) -> Any:
             return await self._call(name, wrapper, *args)
 
-        state = running()
-        return await state.run.effect(await state.key("session-write"), write, look_up=look_up)
+        return await _record_write(write, look_up)
 
     async def _call(self, name: str, wrapper: Any, *args: Any) -> Any:
         method = getattr(self._session, name)
         extra = {"wrapper": wrapper} if "wrapper" in inspect.signature(method).parameters else {}
         return await resolved(method(*args, **extra))
+
+
+async def _record_write(write: Any, look_up: Any) -> Any:
+    state = running()
+    with setting(witnesses, ()):
+        return await state.run.effect(await state.key("session-write"), write, look_up=look_up)

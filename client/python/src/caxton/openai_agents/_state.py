@@ -9,10 +9,11 @@ from contextvars import ContextVar
 from dataclasses import dataclass, field
 from typing import Any, Literal
 
-from agents import ModelResponse, RunContextWrapper
+from agents import ModelResponse, RunContextWrapper, RunResultStreaming
 
 from caxton._agent_context.rejection import rejection as rejection
 from caxton._agent_keys import AgentRun
+from caxton._engine.witnesses import Witness, witnesses
 from caxton._protocol import Message
 from caxton.charge import Charge
 from caxton.openai_agents._result_order import ResultOrder
@@ -48,6 +49,24 @@ class State:
     deciding: asyncio.Lock = field(default_factory=asyncio.Lock)
     # The failed tools and model calls of sub-agents, to which this run's model has not responded.
     unanswered: dict[str, State] = field(default_factory=dict)
+    # The agent runs for whose failed tools this one may be a fallback.
+    follows: tuple[Witness, ...] = field(
+        default_factory=lambda: tuple(each for each in witnesses.get() if each.has_failures)
+    )
+    stream: RunResultStreaming | None = None
+
+    @property
+    def is_over(self) -> bool:
+        return self.stream is not None and self.stream.is_complete
+
+    @property
+    def has_failures(self) -> bool:
+        return bool(self.unanswered) and not self.is_over
+
+    @contextmanager
+    def entered(self) -> Iterator[None]:
+        with setting(current, self), setting(witnesses, (*self.follows, self)):
+            yield
 
     def note_failure(self, key: str, owner: State) -> None:
         self.unanswered[key] = owner

@@ -18,6 +18,7 @@ from agents.tool_context import ToolContext
 from caxton._agent_context.values import freeze, thaw
 from caxton._agent_keys import AgentRun
 from caxton._engine.loop_hooks import own_executor
+from caxton._engine.witnesses import witnesses
 from caxton._log import describe, log
 from caxton.errors import EffectFailed, PayloadError
 from caxton.openai_agents import _approvals
@@ -85,7 +86,8 @@ def recorded_tool(tool: Tool) -> Tool:
     async def invoke(context: ToolContext[Any], arguments: str) -> Any:
         state = running()
         try:
-            return await _invoke(state, tool, context, arguments)
+            with setting(witnesses, state.follows):
+                return await _invoke(state, tool, context, arguments)
         finally:
             if state.run._live.ended.done:
                 state.await_answer("")
@@ -132,7 +134,10 @@ async def _invoke(state: State, tool: FunctionTool, context: Any, arguments: str
     key = await state.key(tool.name, "tool", id)
     if hasattr(tool, SUB_AGENT) or options is None:
         inner = None if options is None else State(state.run, state.settings, AgentRun(key), state)
-        with setting(current, inner), nullcontext() if inner else _own_threads():
+        with (
+            inner.entered() if inner else setting(current, None),
+            nullcontext() if inner else _own_threads(),
+        ):
             result = await _within_timeout(tool, context, arguments)
         state.order.add(id, inner.order.resumes if inner else 0)
         return result

@@ -12,9 +12,10 @@ from agents import RunContextWrapper, RunResult, RunResultStreaming
 
 from caxton._agent_keys import AgentRun, begin_agent_run, current_branch
 from caxton._agent_owner import delaying_submitter, join_submitter, reject_if_unrecorded
+from caxton._engine.witnesses import witnesses
 from caxton._runtime import invoke, is_blocking, run_sync
 from caxton.openai_agents._calls import check
-from caxton.openai_agents._state import Settings, State, current, setting
+from caxton.openai_agents._state import Settings, State
 from caxton.openai_agents._unrecorded import note_use
 from caxton.openai_agents.agent import check_agent, recorded_options
 from caxton.run.questions import new_question
@@ -47,7 +48,7 @@ class CaxtonRunner(Settings):
         options = _prepared(starting_agent, options)
         with delaying_submitter():
             keys = await _begin(starting_agent, input, options)
-            with setting(current, State(run, self, keys)):
+            with State(run, self, keys).entered():
                 return await agents.Runner.run(starting_agent, input, **options)
 
     def run_sync(self, starting_agent: agents.Agent[Any], input: Any, **options: Any) -> RunResult:
@@ -73,8 +74,11 @@ class CaxtonRunner(Settings):
         note_use(run, recorded=True)
         options = _prepared(starting_agent, options | {"context": context})
         keys = asyncio.create_task(_begin(starting_agent, input, options))
-        with setting(current, State(run, self, keys)):
-            return agents.Runner.run_streamed(starting_agent, input, **options)
+        with (state := State(run, self, keys)).entered():
+            state.stream = agents.Runner.run_streamed(starting_agent, input, **options)
+        # The caller sees the tools' errors in the stream.
+        witnesses.set((*(each for each in witnesses.get() if not each.is_over), state))
+        return state.stream
 
 
 Runner = CaxtonRunner()
