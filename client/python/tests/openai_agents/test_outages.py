@@ -4,7 +4,13 @@ import asyncio
 import random
 
 import pytest
-from agents import RunConfig, RunHooks, function_tool
+from agents import (
+    RunConfig,
+    RunHooks,
+    ToolGuardrailFunctionOutput,
+    ToolOutputGuardrail,
+    function_tool,
+)
 from agents.testing import ScriptedModel, assistant_message, function_call
 
 from caxton import EffectFailed, EffectUnknown, RunFailed
@@ -97,7 +103,7 @@ def test_each_tool_pays_once_after_an_outage(app, seed):
             assert (handle.result_sync(30), errors, sorted(paid)) == ("ok", [], sorted(payers))
 
 
-@pytest.mark.parametrize("place", ["hook", "stream", "sub-agent"])
+@pytest.mark.parametrize("place", ["hook", "guardrail", "stream", "queue", "sub-agent"])
 @pytest.mark.parametrize("reaction", ["effect", "agent", "log"])
 def test_a_resume_keeps_an_outage_that_a_fallback_has_followed(app, place, reaction):
     down, paid, reacted = [True], [], []
@@ -152,16 +158,31 @@ def test_a_resume_keeps_an_outage_that_a_fallback_has_followed(app, place, react
             async def on_tool_end(self, context, agent, tool, result):
                 await react(result)
 
+        async def guard(data):
+            await react(data.output)
+            return ToolGuardrailFunctionOutput.allow()
+
+        async def read(take):
+            stream = runner.run_streamed(agent(pay), "go", run_config=config)
+            async for event in stream.stream_events():
+                if getattr(event, "name", "") == "tool_output":
+                    await take(event.item.output)
+
+        async def consume(queue):
+            await react(await queue.get())
+
         if place == "hook":
             await runner.run(agent(pay), "go", run_config=config, hooks=Hooks())
         elif place == "sub-agent":
             sub = agent(pay).as_tool("sub", "", hooks=Hooks())
             await runner.run(agent(sub), "go", run_config=config)
+        elif place == "guardrail":
+            pay.tool_output_guardrails = [ToolOutputGuardrail(guard)]
+            await runner.run(agent(pay), "go", run_config=config)
+        elif place == "queue":
+            await asyncio.gather(consume(queue := asyncio.Queue()), read(queue.put))
         else:
-            stream = runner.run_streamed(agent(pay), "go", run_config=config)
-            async for event in stream.stream_events():
-                if getattr(event, "name", "") == "tool_output":
-                    await react(event.item.output)
+            await read(react)
 
     with app.worker():
         with pytest.raises(RunFailed, match="ConnectionRefusedError"):

@@ -63,8 +63,9 @@ export async function recordCall(
   const forgiven = entry ? Math.max(0, entry.tries - entry.failures - entry.unknowns) : 0;
   let interrupted = kind === "tool" && entry?.state === pb.EffectState.UNKNOWN;
   let inDoubt = false;
-  let readKey = false;
   let wasHeld = Boolean(entry?.unknowns);
+  // A try of an earlier pass may have sent the key.
+  let readKey = kind === "tool" && held && wasHeld;
   const hasFailed = (error: unknown, number: number) => {
     if (error instanceof HandlerExit || error instanceof EffectUnknown || asksForLater(error))
       return false;

@@ -1,5 +1,6 @@
 // Records what `stopWhen` and `prepareStep` decide. They run again in a replay, but may read the
 // clock or variables that a skipped tool had set.
+import { types } from "node:util";
 import { FinalFailure, HandlerExit } from "../errors.js";
 import { pb } from "../protocol/index.js";
 import type { Conversation } from "./conversation.js";
@@ -26,6 +27,8 @@ export class Decisions {
       if (!conversation.entry(name))
         for (const each of conditions) conversation.variables.check("stopWhen", each);
       let stops = false;
+      // The built-in conditions are synchronous, and one that awaits an effect is not.
+      if (conditions.some(types.isAsyncFunction)) conversation.outages.reveal();
       try {
         stops = (await Promise.all(conditions.map((each) => each(state)))).some(Boolean);
       } catch (error) {

@@ -43,11 +43,12 @@ export function checkSupported({ run }: Conversation, settings: Settings): void 
 /** Keeps callbacks from seeing random approval ids, and the errors that unwind a waiting handler. */
 export function muted(conversation: Conversation, settings: Settings): Settings {
   const all: Settings = { ...settings, ...conversation.approvalIds.callbacks(settings) };
+  const watchesSteps = Boolean(settings.onStepEnd ?? settings.onStepFinish);
   return mapValues(all, (value, name) =>
     typeof value === "function" && /^(experimental_)?on[A-Z]/.test(name)
       ? (...args: unknown[]): unknown => {
           if (conversation.exit) return undefined;
-          conversation.outages.reveal();
+          if (name !== "onStepEnd" || watchesSteps) conversation.outages.reveal();
           return Reflect.apply(value, undefined, args);
         }
       : value,

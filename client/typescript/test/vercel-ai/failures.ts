@@ -185,7 +185,10 @@ cases(0, {
     const errors = [httpError(504), httpError(503)];
     const pay = action(
       () =>
-        currentCall()!.idempotencyKey && errors.length ? Promise.reject(errors.shift()!) : "paid",
+        // The second try fails before it reads its key.
+        (errors.length === 1 || currentCall()!.idempotencyKey) && errors.length
+          ? Promise.reject(errors.shift()!)
+          : "paid",
       { metadata: { caxton: { holdFor: "ops" } } },
     );
     const handle = await submit(

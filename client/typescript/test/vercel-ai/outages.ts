@@ -20,14 +20,17 @@ async function ask(tools: ToolSet): Promise<string> {
 
 cases(0, {
   async "a resume keeps an outage that a fallback has followed"({ submit }) {
-    for (const place of ["onStepFinish", "prepareStep", "stream"])
+    for (const place of ["onStepFinish", "prepareStep", "stopWhen", "stream", "beside"])
       for (const reaction of ["effect", "agent", "log"]) {
         [down, paid.length] = [true, 0];
         let release!: () => void;
+        let asks!: () => void;
+        const asked = new Promise<void>((resolve) => (asks = resolve));
         const reacted = new Promise<void>((resolve) => (release = resolve));
         const model = scripted(
           ["pay"],
-          ({ prompt }) => down && prompt[1] && reacted.then(() => Promise.reject(httpError(401))),
+          ({ prompt }) =>
+            down && prompt[1] && (asks(), reacted).then(() => Promise.reject(httpError(401))),
         );
         const settings = { ...loop, model, tools: { pay } };
         const tools = { backup: action(() => paid.push("backup")) };
@@ -44,6 +47,16 @@ cases(0, {
             await generate({ ...settings, onStepFinish: ({ content }) => react(content) });
           else if (place === "prepareStep")
             await generate({ ...settings, prepareStep: ({ steps }) => react(steps[0]?.content) });
+          else if (place === "stopWhen")
+            await generate({
+              ...settings,
+              stopWhen: async ({ steps }) => Boolean(await react(steps[0]?.content)),
+            });
+          else if (place === "beside")
+            await Promise.all([
+              generate(settings),
+              (down ? asked : Promise.resolve()).then(() => react([{ type: "tool-error" }])),
+            ]);
           else
             for await (const part of stream({ ...settings, onError() {} }).stream) {
               if (part.type === "error") throw part.error;
@@ -54,7 +67,9 @@ cases(0, {
         down = false;
         await handle.resume();
         await handle.result();
-        assert.deepEqual(paid, [reaction === "log" ? "pay" : "backup"], `${place} ${reaction}`);
+        const expected =
+          reaction === "log" ? ["pay"] : place === "beside" ? ["backup", "pay"] : ["backup"];
+        assert.deepEqual(paid, expected, `${place} ${reaction}`);
       }
   },
 

@@ -27,7 +27,7 @@ from caxton._engine.scope import Operation, Scope, Waiter, current_scope
 from caxton._engine.substitutions import SubstitutionGuard
 from caxton._engine.suspension import Host
 from caxton._engine.thread_hooks import starter, watch_threads
-from caxton._engine.witnesses import note_action
+from caxton._engine.witnesses import Witness, note_action
 from caxton._log import log
 from caxton._protocol import Message, pb
 from caxton._runtime import Promise, start_io, worker_loop
@@ -76,6 +76,7 @@ class Invocation:
         self.failures_read: dict[str, int] = {}
         # For each failed tool, the model call that has yet to respond, or "" if none has begun.
         self.unread: dict[str, str] = {}
+        self.agent_streams: tuple[Witness, ...] = ()
         # The effects that record changes to the handler's data, and the calls around them.
         self.tool_keys: set[str] = set()
         # Set by a framework that resumes in the middle of the handler, to separate its parts.
@@ -333,7 +334,7 @@ class Invocation:
                 operation = self.open(scope, key, kind)
                 operation.rounds = space.rounds
                 if kind in _ACTING_KINDS:
-                    note_action()
+                    note_action(self.agent_streams)
                 if kind in _ACTING_KINDS and not scope.owner and not self.framework_keys:
                     try:
                         self.arguments.note(operation, arguments)

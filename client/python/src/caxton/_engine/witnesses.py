@@ -15,11 +15,12 @@ class Witness(Protocol):
 
 
 # The agent runs whose hooks or stream the calling code belongs to.
-witnesses: ContextVar[tuple[Witness, ...]] = ContextVar("caxton_witnesses", default=())
+# Where it is unset, the code may receive the events of any stream of its handler.
+witnesses: ContextVar[tuple[Witness, ...]] = ContextVar("caxton_witnesses")
 
 
-def note_action() -> None:
+def note_action(streams: tuple[Witness, ...]) -> None:
     """The operation may be a fallback, so a resume must not repeat the failed tools."""
-    for each in witnesses.get():
-        if not each.is_over:
+    for each in witnesses.get(streams):
+        if each.has_failures:
             each.forget_failures()

@@ -8,9 +8,10 @@ from typing import Any
 from agents import GuardrailFunctionOutput, RunContextWrapper, ToolGuardrailFunctionOutput
 
 from caxton._agent_context.values import freeze, thaw
+from caxton._engine.witnesses import witnesses
 from caxton.errors import PayloadError
 from caxton.openai_agents._calls import Record, record_with_context, resolved
-from caxton.openai_agents._state import current
+from caxton.openai_agents._state import current, setting
 
 
 def recorded_guardrails(guardrails: list[Any] | None) -> list[Any]:
@@ -38,7 +39,10 @@ class _Recorded:
         async def judge(wrapper: Any) -> Record:
             if of_tool:
                 (data := copy.copy(first)).context = wrapper
-            output = await resolved(self.function(data if of_tool else wrapper, *others))
+            # An output guardrail sees a tool's error.
+            seen = (*state.follows, state) if hasattr(first, "output") else state.follows
+            with setting(witnesses, seen):
+                output = await resolved(self.function(data if of_tool else wrapper, *others))
             info = str(output.output_info)
             with suppress(PayloadError):
                 thaw(frozen := freeze(output.output_info, strict=True))

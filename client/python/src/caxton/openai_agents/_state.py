@@ -50,10 +50,20 @@ class State:
     # The failed tools and model calls of sub-agents, to which this run's model has not responded.
     unanswered: dict[str, State] = field(default_factory=dict)
     # The agent runs for whose failed tools this one may be a fallback.
-    follows: tuple[Witness, ...] = field(
-        default_factory=lambda: tuple(each for each in witnesses.get() if each.has_failures)
-    )
+    follows: tuple[Witness, ...] = ()
     stream: RunResultStreaming | None = None
+
+    def __post_init__(self) -> None:
+        seen = witnesses.get(self.run._live.agent_streams)
+        self.follows = tuple(each for each in seen if each.has_failures)
+
+    def reveal(self, stream: RunResultStreaming) -> RunResultStreaming:
+        """The caller sees the tools' errors in the stream, and may pass them on."""
+        self.stream, live = stream, self.run._live
+        witnesses.set((*(each for each in witnesses.get(()) if not each.is_over), self))
+        with live.lock:
+            live.agent_streams = (*(each for each in live.agent_streams if not each.is_over), self)
+        return stream
 
     @property
     def is_over(self) -> bool:

@@ -12,7 +12,6 @@ from agents import RunContextWrapper, RunResult, RunResultStreaming
 
 from caxton._agent_keys import AgentRun, begin_agent_run, current_branch
 from caxton._agent_owner import delaying_submitter, join_submitter, reject_if_unrecorded
-from caxton._engine.witnesses import witnesses
 from caxton._runtime import invoke, is_blocking, run_sync
 from caxton.openai_agents._calls import check
 from caxton.openai_agents._state import Settings, State
@@ -75,10 +74,8 @@ class CaxtonRunner(Settings):
         options = _prepared(starting_agent, options | {"context": context})
         keys = asyncio.create_task(_begin(starting_agent, input, options))
         with (state := State(run, self, keys)).entered():
-            state.stream = agents.Runner.run_streamed(starting_agent, input, **options)
-        # The caller sees the tools' errors in the stream.
-        witnesses.set((*(each for each in witnesses.get() if not each.is_over), state))
-        return state.stream
+            stream = agents.Runner.run_streamed(starting_agent, input, **options)
+        return state.reveal(stream)
 
 
 Runner = CaxtonRunner()

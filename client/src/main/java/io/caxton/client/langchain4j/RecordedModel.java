@@ -109,7 +109,7 @@ public final class RecordedModel implements ChatModel {
       Supplier<ChatResponse> perform = () -> call.perform(run, key, policy);
       response =
           run instanceof LiveRun live
-              ? live.ending().answering(CurrentInvocation.invocationId(), key, perform)
+              ? live.outages().answering(CurrentInvocation.invocationId(), key, perform)
               : perform.get();
     } catch (EffectFailed failed) {
       throw originalExceptions ? RecordedCall.original(failed) : failed;

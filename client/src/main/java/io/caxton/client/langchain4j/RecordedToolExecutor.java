@@ -88,8 +88,8 @@ record RecordedToolExecutor(
             .replaceAll(match -> ":" + Integer.toHexString(match.group().hashCode()));
     boolean byAiService = context != null && context.interfaceName() != null;
     boolean requested = byAiService && CallNumbers.isOutstanding(request);
-    if (run instanceof LiveRun live && requested) {
-      live.ending().toolBegins();
+    if (run instanceof LiveRun live && byAiService) {
+      live.outages().toolBegins(context.invocationId(), requested);
     }
     ParameterChanges changes = changes(request, context);
     RecordedToolCall call = new RecordedToolCall(tool, changes, requested, work);
@@ -107,7 +107,7 @@ record RecordedToolExecutor(
           && byAiService
           && policy.hold().isEmpty()
           && isOutage(failed)) {
-        live.ending().toolFailed(context.invocationId(), failed);
+        live.outages().toolFailed(context.invocationId(), failed);
       }
       throw RecordedCall.original(failed);
     } finally {

@@ -19,11 +19,14 @@ import dev.langchain4j.service.tool.ToolErrorHandlerResult;
 import dev.langchain4j.service.tool.ToolExecutionErrorHandler;
 import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.agent.Run;
+import io.caxton.client.durable.DurableRun;
 import io.caxton.client.durable.RunHandle;
 import io.caxton.client.langchain4j.RecordedModel;
 import io.caxton.client.langchain4j.RecordedStreamingModel;
 import io.caxton.client.langchain4j.RecordedTools;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -53,6 +56,7 @@ class LangChain4jOutageTest extends WorkflowTestBase {
   private volatile boolean down = true;
   private boolean fallsBack;
   private boolean fails;
+  private Consumer<AiServices<Clerk>> configure = service -> {};
 
   private String available(String result) {
     if (down) {
@@ -122,6 +126,7 @@ class LangChain4jOutageTest extends WorkflowTestBase {
           .executeToolsConcurrently(Runnable::run)
           .toolExecutionErrorHandler(ToolExecutionErrorHandler.failInvocationUnlessVisibleToLlm());
     }
+    configure.accept(service);
     Clerk clerk = service.build();
     if (!streams) {
       return clerk.answer("go");
@@ -143,6 +148,44 @@ class LangChain4jOutageTest extends WorkflowTestBase {
     down = false;
     handle.resume();
     assertThat(handle.result(PATIENCE)).isEqualTo("backup");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "false,false,true",
+    "false,true,true",
+    "true,false,true",
+    "true,true,true",
+    "false,false,false",
+    "true,true,false"
+  })
+  void shouldKeepAFailureOnlyIfALaterCallbackHasActed(
+      boolean streams, boolean concurrent, boolean acts) throws Exception {
+    AtomicReference<DurableRun> current = new AtomicReference<>();
+    configure =
+        service -> {
+          if (concurrent) {
+            service.executeToolsConcurrently();
+          }
+          service.chatRequestTransformer(
+              request -> {
+                if (request.messages().toString().contains("failed")) {
+                  DurableRun run = current.get();
+                  run.step("react", String.class, () -> acts ? backup(run.untyped()) : "logged");
+                }
+                return request;
+              });
+        };
+    RunHandle<String> handle =
+        start(
+            (run, input) -> {
+              current.set(run);
+              return ask(run.untyped(), streams, () -> available("paid"));
+            });
+    assertThatThrownBy(() -> handle.result(PATIENCE)).hasMessageContaining("busy");
+    down = false;
+    handle.resume();
+    assertThat(handle.result(PATIENCE)).isEqualTo(acts ? "failed" : "paid");
   }
 
   @Test

@@ -43,6 +43,7 @@ final class Invocation {
   final Scheduler scheduler = new Scheduler(this);
   final OutputWriter output = new OutputWriter(this);
   final RunEnding ending = new RunEnding(this);
+  final ToolOutages outages = new ToolOutages(this);
   final AdapterOutcomes adapters = new AdapterOutcomes();
   final ForeignWaits foreignWaits = new ForeignWaits(this);
   final ArgumentGuard arguments = new ArgumentGuard(this);
@@ -352,8 +353,8 @@ final class Invocation {
     load();
     Scope scope = scope();
     Scope space = keySpace();
-    ending.operationBegins(kind);
     String key = space.prefix + Keys.escape(given);
+    outages.operationBegins(scope, key, kind);
     synchronized (lock) {
       if (host.isStopped()) {
         scheduler.close(Scheduler.stopped());

@@ -139,6 +139,10 @@ public final class LiveRun implements Run {
     return live.ending;
   }
 
+  public ToolOutages outages() {
+    return live.outages;
+  }
+
   public LocalCalls calls() {
     return new LocalCalls(live);
   }
