@@ -104,7 +104,7 @@ def test_each_tool_pays_once_after_an_outage(app, seed):
 
 
 @pytest.mark.parametrize("place", ["hook", "guardrail", "stream", "queue", "sub-agent"])
-@pytest.mark.parametrize("reaction", ["effect", "agent", "log"])
+@pytest.mark.parametrize("reaction", ["effect", "nested", "agent", "log"])
 def test_a_resume_keeps_an_outage_that_a_fallback_has_followed(app, place, reaction):
     down, paid, reacted = [True], [], []
     runner, config = CaxtonRunner(model_options={"tries": 1}), RunConfig(tracing_disabled=True)
@@ -143,13 +143,18 @@ def test_a_resume_keeps_an_outage_that_a_fallback_has_followed(app, place, react
 
     @app.task
     async def job(run):
+        async def fall_back():
+            await run.effect("backup", lambda call: paid.append("backup"))
+
         async def react(result):
             if result == "ok":
                 return
             if reaction == "agent":
                 await runner.run(agent(backup), "go", run_config=config)
             elif reaction == "effect":
-                await run.effect("backup", lambda call: paid.append("backup"))
+                await fall_back()
+            elif reaction == "nested":
+                await run.step("react", fall_back)
             else:
                 await run.step("log", lambda: None)
             reacted.append(True)
@@ -187,6 +192,9 @@ def test_a_resume_keeps_an_outage_that_a_fallback_has_followed(app, place, react
     with app.worker():
         with pytest.raises(RunFailed, match="ConnectionRefusedError"):
             (handle := job.submit_sync()).result_sync(30)
+        handle.resume_sync()
+        with pytest.raises(RunFailed, match="ConnectionRefusedError"):
+            handle.result_sync(30)
         down.clear()
         handle.resume_sync()
         handle.result_sync(30)

@@ -112,6 +112,14 @@ export class History {
     return entries?.sort((a, b) => place(a) - place(b)) ?? [];
   }
 
+  /** Whether a step, whose code a replay skips, has begun an effect or a child. */
+  hasActedIn(step: string): boolean {
+    return this.begunIn(`${step}/`).some(
+      ({ key, kind }) =>
+        kind === pb.EntryKind.EFFECT || kind === pb.EntryKind.CHILD || this.hasActedIn(key),
+    );
+  }
+
   /** Whether the entries without a turn show that an earlier pass got further. */
   hasUnreached(prefix: string): boolean {
     return this.#withoutTurn.some(

@@ -301,7 +301,7 @@ export class Invocation {
     if (kind === pb.EntryKind.EFFECT || kind === pb.EntryKind.CHILD) {
       noteCallSite(operation);
       scope.noteAction();
-    }
+    } else if (this.history.hasActedIn(key)) scope.noteAction();
     this.scheduler.advance(scope);
     this.probe?.began(operation, item);
     return operation;

@@ -1,6 +1,5 @@
 // Records what `stopWhen` and `prepareStep` decide. They run again in a replay, but may read the
 // clock or variables that a skipped tool had set.
-import { types } from "node:util";
 import { FinalFailure, HandlerExit } from "../errors.js";
 import { pb } from "../protocol/index.js";
 import type { Conversation } from "./conversation.js";
@@ -27,10 +26,12 @@ export class Decisions {
       if (!conversation.entry(name))
         for (const each of conditions) conversation.variables.check("stopWhen", each);
       let stops = false;
-      // The built-in conditions are synchronous, and one that awaits an effect is not.
-      if (conditions.some(types.isAsyncFunction)) conversation.outages.reveal();
       try {
-        stops = (await Promise.all(conditions.map((each) => each(state)))).some(Boolean);
+        stops = (
+          await Promise.all(
+            conditions.map((each) => conversation.outages.revealTo(() => each(state))),
+          )
+        ).some(Boolean);
       } catch (error) {
         if (error instanceof HandlerExit || !conversation.entry(name)) throw error;
       }

@@ -47,6 +47,15 @@ export class Outages {
     if (this.#seen.size) (this.scope.onAction ??= new Set()).add(this.#acted);
   }
 
+  /** The built-in stop conditions are synchronous, so they cannot react later. */
+  revealTo(condition: () => unknown): unknown {
+    const hidden = [...this.#keys].filter((key) => !this.#seen.has(key));
+    this.reveal();
+    const result = condition();
+    if (typeof result === "boolean") for (const key of hidden) this.#seen.delete(key);
+    return result;
+  }
+
   /** Begins a call of this conversation, which cannot react to errors that came after its start. */
   begin<T>(kind: "model" | "tool", effect: () => T): T {
     actor = kind === "model" ? 0 : this.#number;

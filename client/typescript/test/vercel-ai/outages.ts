@@ -21,7 +21,7 @@ async function ask(tools: ToolSet): Promise<string> {
 cases(0, {
   async "a resume keeps an outage that a fallback has followed"({ submit }) {
     for (const place of ["onStepFinish", "prepareStep", "stopWhen", "stream", "beside"])
-      for (const reaction of ["effect", "agent", "log"]) {
+      for (const reaction of ["effect", "nested", "agent", "log"]) {
         [down, paid.length] = [true, 0];
         let release!: () => void;
         let asks!: () => void;
@@ -40,6 +40,8 @@ cases(0, {
             if (reaction === "agent")
               await generate({ ...loop, model: scripted(["backup"]), tools });
             else if (reaction === "effect") await run.effect("backup", () => paid.push("backup"));
+            else if (reaction === "nested")
+              await run.step("react", () => run.effect("backup", () => paid.push("backup")));
             else await run.step("log", () => 1);
             release();
           };
@@ -50,7 +52,7 @@ cases(0, {
           else if (place === "stopWhen")
             await generate({
               ...settings,
-              stopWhen: async ({ steps }) => Boolean(await react(steps[0]?.content)),
+              stopWhen: ({ steps }) => react(steps[0]?.content).then(Boolean),
             });
           else if (place === "beside")
             await Promise.all([
@@ -63,6 +65,8 @@ cases(0, {
               await react([part]);
             }
         }, 1);
+        await assert.rejects(handle.result(), /scripted/);
+        await handle.resume();
         await assert.rejects(handle.result(), /scripted/);
         down = false;
         await handle.resume();

@@ -98,6 +98,14 @@ class History:
         entries = [self.entries[k] for k in keys if k + VOID not in self.entries]
         return sorted(entries, key=lambda entry: (entry.origin.turn, not entry.origin.inserted_at))
 
+    def has_acted_in(self, key: str) -> bool:
+        """Whether a call, whose code a replay skips, has begun an effect or a child."""
+        return key + "/" in self._by_scope and any(
+            entry.kind in (pb.ENTRY_KIND_EFFECT, pb.ENTRY_KIND_CHILD)
+            or self.has_acted_in(entry.key)
+            for entry in self.begun_in(key + "/")
+        )
+
     def has_unreached(self, prefix: str) -> bool:
         """Whether the entries without a turn show that an earlier pass got further."""
         return any(

@@ -333,7 +333,7 @@ class Invocation:
                 space.keys.add(key)
                 operation = self.open(scope, key, kind)
                 operation.rounds = space.rounds
-                if kind in _ACTING_KINDS:
+                if kind in _ACTING_KINDS or self.history.has_acted_in(key):
                     note_action(self.agent_streams)
                 if kind in _ACTING_KINDS and not scope.owner and not self.framework_keys:
                     try:

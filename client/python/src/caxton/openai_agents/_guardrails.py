@@ -52,6 +52,9 @@ class _Recorded:
 
         wrapper = first.context if of_tool else first
         key = await state.key(self.name, "guardrail", wrapper.tool_call_id if of_tool else "")
+        entry = state.entry(key)
+        if entry and hasattr(first, "output") and state.run._live.history.has_acted_in(entry.key):
+            state.forget_failures()
         outcome = await record_with_context(state, key, wrapper, judge, {}, self.function)
         kind = ToolGuardrailFunctionOutput if of_tool else GuardrailFunctionOutput
         return kind(thaw(outcome["info"]), outcome["verdict"])

@@ -60,7 +60,8 @@ class State:
     def reveal(self, stream: RunResultStreaming) -> RunResultStreaming:
         """The caller sees the tools' errors in the stream, and may pass them on."""
         self.stream, live = stream, self.run._live
-        witnesses.set((*(each for each in witnesses.get(()) if not each.is_over), self))
+        if (seen := witnesses.get(None)) is not None:
+            witnesses.set((*(each for each in seen if not each.is_over), self))
         with live.lock:
             live.agent_streams = (*(each for each in live.agent_streams if not each.is_over), self)
         return stream

@@ -89,7 +89,7 @@ record RecordedToolExecutor(
     boolean byAiService = context != null && context.interfaceName() != null;
     boolean requested = byAiService && CallNumbers.isOutstanding(request);
     if (run instanceof LiveRun live && byAiService) {
-      live.outages().toolBegins(context.invocationId(), requested);
+      live.outages().callsBackHere(context.invocationId());
     }
     ParameterChanges changes = changes(request, context);
     RecordedToolCall call = new RecordedToolCall(tool, changes, requested, work);
@@ -100,6 +100,9 @@ record RecordedToolExecutor(
           byAiService,
           () -> {
             changes.begin();
+            if (run instanceof LiveRun live && requested) {
+              live.outages().requestedToolBegins();
+            }
             return call.perform(run, prefix + numbers.next(prefix, request, byAiService), policy);
           });
     } catch (EffectFailed failed) {

@@ -183,6 +183,8 @@ class LangChain4jOutageTest extends WorkflowTestBase {
               return ask(run.untyped(), streams, () -> available("paid"));
             });
     assertThatThrownBy(() -> handle.result(PATIENCE)).hasMessageContaining("busy");
+    handle.resume();
+    assertThatThrownBy(() -> handle.result(PATIENCE)).hasMessageContaining("busy");
     down = false;
     handle.resume();
     assertThat(handle.result(PATIENCE)).isEqualTo(acts ? "failed" : "paid");

@@ -354,7 +354,6 @@ final class Invocation {
     Scope scope = scope();
     Scope space = keySpace();
     String key = space.prefix + Keys.escape(given);
-    outages.operationBegins(scope, key, kind);
     synchronized (lock) {
       if (host.isStopped()) {
         scheduler.close(Scheduler.stopped());
@@ -377,6 +376,7 @@ final class Invocation {
         }
         history.reached.add(key);
         journal.log.reached(key, kind);
+        outages.operationBegins(scope, key, kind);
       } catch (RuntimeException rejected) {
         throw fail(rejected, scope);
       }

@@ -36,14 +36,15 @@ public final class ToolOutages {
     this.live = live;
   }
 
-  public void toolBegins(UUID conversation, boolean isRequested) {
+  public void callsBackHere(UUID conversation) {
     Place place = place(live.scope());
     synchronized (this) {
       places.put(conversation, place);
-      if (isRequested) {
-        requested.add(place.thread());
-      }
     }
+  }
+
+  public synchronized void requestedToolBegins() {
+    requested.add(Thread.currentThread().threadId());
   }
 
   /** A tool has met an outage, which the conversation may report to its model. */
@@ -61,14 +62,23 @@ public final class ToolOutages {
     for (UUID conversation : new HashSet<>(unanswered.keySet())) {
       if (places.containsEntry(conversation, place)
           || steps.containsEntry(conversation, scope.prefix)) {
-        switch (kind) {
-          case ENTRY_KIND_STEP -> steps.put(conversation, key + '/');
-          case ENTRY_KIND_EFFECT, ENTRY_KIND_CHILD, ENTRY_KIND_GROUP ->
-              unanswered.removeAll(conversation);
-          default -> {}
+        if (acts(key, kind)) {
+          unanswered.removeAll(conversation);
+        } else if (kind == EntryKind.ENTRY_KIND_STEP) {
+          steps.put(conversation, key + '/');
         }
       }
     }
+  }
+
+  /** A replay skips a step's code, so the history must tell. The caller holds the run's lock. */
+  private boolean acts(String key, EntryKind kind) {
+    return switch (kind) {
+      case ENTRY_KIND_EFFECT, ENTRY_KIND_CHILD, ENTRY_KIND_GROUP -> true;
+      default ->
+          live.history.begunIn(key + '/').stream()
+              .anyMatch(entry -> acts(entry.getKey(), entry.getKind()));
+    };
   }
 
   /** Lets a resume repeat those tools, unless it keeps the outcome of this model call. */
