@@ -26,6 +26,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -69,6 +70,7 @@ final class HistoryComparison {
 
   // The outcome of the latest call of the handler.
   private ReplayLog log;
+  private Thread main;
   private Optional<ByteString> result;
   private Optional<Throwable> failure;
 
@@ -93,23 +95,36 @@ final class HistoryComparison {
     added.keySet().forEach(key -> differences.add(describeNew(key)));
     List<String> order = List.copyOf(log.reached.keySet());
     differences.sort(Comparator.comparingInt(difference -> order.indexOf(difference.key())));
-    List<String> unreached = unreached().stream().map(RecordedEffect::getKey).distinct().toList();
-    boolean reachedEnd =
-        result.isPresent()
-            || unsettledKey()
-                .filter(key -> !completed && !log.concurrent.contains(key))
-                .isPresent();
-    if (reachedEnd) {
-      unreached.forEach(
-          key ->
-              differences.add(
-                  new Difference(Kind.REMOVED, key, "recorded, but the code does not reach it")));
-    }
+    long passed = passedPosition();
+    Set<String> removed = new LinkedHashSet<>();
+    Set<String> unchecked = new LinkedHashSet<>();
+    unreached()
+        .forEach(
+            entry -> (entry.getBegunPosition() < passed ? removed : unchecked).add(entry.getKey()));
+    removed.forEach(
+        key ->
+            differences.add(
+                new Difference(Kind.REMOVED, key, "recorded, but the code does not reach it")));
     // After a placeholder, the handler's outcome says nothing about a real run.
     if (added.size() == renamed.size()) {
       failure.flatMap(this::compareFailure).or(this::compareResult).ifPresent(differences::add);
     }
-    return new ReplayReport(task.getId(), differences, reachedEnd ? List.of() : unreached);
+    return new ReplayReport(task.getId(), differences, List.copyOf(unchecked));
+  }
+
+  /** The code should have reached every entry that began before this position. */
+  private long passedPosition() {
+    Optional<String> end =
+        unsettledKey().filter(key -> !completed && !log.concurrent.contains(key));
+    if (result.isPresent() || end.filter(key -> log.wasReachedBy(main, key)).isPresent()) {
+      return Long.MAX_VALUE;
+    }
+    // A thread that stops the replay may be ahead of its siblings, such as an agent's other tools.
+    return recorded.stream()
+        .filter(entry -> end.isPresent() && log.wasReachedBy(main, entry.getKey()))
+        .mapToLong(RecordedEffect::getBegunPosition)
+        .max()
+        .orElse(0);
   }
 
   private void callHandler() {
@@ -135,7 +150,7 @@ final class HistoryComparison {
     result = Optional.empty();
     failure = Optional.empty();
     FutureTask<ByteString> call = new FutureTask<>(this::handle);
-    Thread.startVirtualThread(call);
+    main = Thread.startVirtualThread(call);
     try {
       result = Optional.of(call.get(timeout.toMillis(), TimeUnit.MILLISECONDS));
     } catch (ExecutionException e) {

@@ -71,6 +71,10 @@ final class ReplayLog implements RunLog {
             byKey.merge(entry.getKey(), entry, (first, next) -> first.getDerived() ? next : first));
   }
 
+  synchronized boolean wasReachedBy(Thread thread, String key) {
+    return thread.equals(callers.get(key));
+  }
+
   static String name(EntryKind kind) {
     return kind.name().replace("ENTRY_KIND_", "");
   }

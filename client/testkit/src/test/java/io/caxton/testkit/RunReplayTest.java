@@ -17,6 +17,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -115,6 +117,35 @@ class RunReplayTest {
   @AfterAll
   void close() {
     caxton.close();
+  }
+
+  private static String withTools(DurableRun run, int threads) {
+    run.effect("model", String.class, call -> "");
+    try (ExecutorService pool = Executors.newFixedThreadPool(threads)) {
+      pool.execute(() -> run.effect("ask", Boolean.class, call -> run.approve("ok", "Pay?", 1)));
+      pool.execute(() -> run.effect("mail", String.class, call -> "sent"));
+    }
+    return "";
+  }
+
+  @Test
+  void shouldNotReportTheSiblingsOfAWaitingThreadAsRemoved() throws Exception {
+    Workflow<String, String> tools = Workflow.of("tools", String.class, String.class);
+    WorkflowHandler<String, String> recorded =
+        (run, input) -> {
+          run.effect("first", String.class, call -> "");
+          return withTools(run, 2);
+        };
+    try (Worker worker = Worker.builder(client).handle(tools, recorded).start()) {
+      RunHandle<String> handle = tools.submit(client, "");
+      handle.awaitQuestion("ask/ok", Duration.ofSeconds(30));
+      caxton.advance(Duration.ZERO);
+      ReplayReport report = export(handle.id()).against(tools, (run, input) -> withTools(run, 1));
+      assertThat(report.differences())
+          .extracting(ReplayReport.Difference::key)
+          .containsExactly("first");
+      assertThat(report.uncheckedKeys()).containsExactly("mail");
+    }
   }
 
   private static String summary(ReplayReport report) {
