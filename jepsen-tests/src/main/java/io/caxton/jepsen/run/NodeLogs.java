@@ -84,6 +84,7 @@ final class NodeLogs {
     return (line.contains("Failed appendEntries*")
             && (next.contains("SegmentedRaftLog: Already running a method by")
                 || next.endsWith("current state is CLOSING")
+                || next.endsWith("SegmentedRaftLog is expected to be opened but it is CLOSED")
                 || next.endsWith("current state is CLOSED")))
         || (line.contains("installSnapshot failed")
             && (next.endsWith("IllegalStateException: an earlier snapshot is still being installed")
