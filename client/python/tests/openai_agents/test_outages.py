@@ -199,3 +199,35 @@ def test_a_resume_keeps_an_outage_that_a_fallback_has_followed(app, place, react
         handle.resume_sync()
         handle.result_sync(30)
     assert paid == ["pay" if reaction == "log" else "backup"]
+
+
+@pytest.mark.parametrize("retries", [False, True])
+def test_an_operator_decides_whether_a_held_tool_runs_again(app, retries):
+    down, paid = [True], []
+    runner = CaxtonRunner(model_options={"tries": 1}, tool_options={"hold_for": "ops"})
+
+    @function_tool
+    def pay():
+        if down:
+            raise ConnectionRefusedError
+        paid.append(True)
+
+    script = [
+        [function_call("pay", {}, call_id="1")],
+        ConnectionRefusedError(),
+        [assistant_message("ok")],
+    ]
+    agent = Agent("clerk", model=ScriptedModel(script), tools=[pay])
+
+    @app.task
+    async def job(run):
+        await runner.run(agent, "go", run_config=RunConfig(tracing_disabled=True))
+
+    with app.worker():
+        with pytest.raises(RunFailed):
+            (handle := job.submit_sync()).result_sync(30)
+        down.clear()
+        [kept] = [each.key for each in handle.preview_resume_sync() if not each.runs_again]
+        handle.resume_sync(retry=[kept] if retries else [])
+        handle.result_sync(30)
+    assert len(paid) == retries

@@ -98,11 +98,16 @@ async def record(
     tries = options.get("tries") or (TRIES_DEFAULT if options.get("retry_if") else 1)
     policy = tries_for(body, (), options, EffectOptions)
     interrupted = recover is not None and was_interrupted(state, key)
-
+    holds = options.get("hold_for") is not None
     full_key = state.run._live.key_space().prefix + key
 
+    def note_failure() -> None:
+        # A held tool may have acted before its outage, so an operator must ask for the retry.
+        if not holds:
+            state.note_failure(full_key, state)
+
     def is_last(call: EffectCall, error: Exception) -> bool:
-        held = options.get("hold_for") is not None and classify(error).kind >= Kind.SUSPECT
+        held = holds and classify(error).kind >= Kind.SUSPECT
         if held or asks_for_later(error) or isinstance(error, EffectUnknown):
             return False
         # An outage or conflict says nothing about the interrupted try, which the model may repeat.
@@ -122,7 +127,7 @@ async def record(
             except Exception as error:
                 _reject_endless_retry(key, error)
                 # The model would call again with a new key, which defeats the one that was sent.
-                if recover and has_read_key() and options.get("hold_for") is None:
+                if recover and has_read_key() and not holds:
                     interrupted |= classify(error).kind is Kind.UNKNOWN
                 elif recover and has_read_key() and not isinstance(error, FinalFailure):
                     # A person may have chosen to repeat only because the key makes that safe.
@@ -145,13 +150,13 @@ async def record(
                     raise CallFailed(describe(error)) from error
                 # Until the model has seen this error, a resume may run the tool again.
                 outage = was_turned_away(error) and not outcome.get("context")
-                resumable = outage or "_of_model" in vars(error)
+                resumable = not holds if "_of_model" in vars(error) else outage
                 # An operation of the error function may be a fallback.
-                if resumable and len(keys) == begun and options.get("hold_for") is None:
+                if resumable and len(keys) == begun:
                     text = json.dumps({_FORMAT: 1, **await split(state.run, outcome)})
                     await state.run._value(f"{_REPORTED}-{call.number}", lambda: text)
                     # The attempt may end before this failure is delivered.
-                    state.note_failure(full_key, state)
+                    note_failure()
                     raise CallFailed(describe(error)) from error
         return {_FORMAT: 1, **await split(state.run, outcome or {})}
 
@@ -163,7 +168,7 @@ async def record(
         if not (reported := _reported(state, key)):
             error = _as_original(failure)
             raise error from error.__cause__
-        state.note_failure(full_key, state)
+        note_failure()
         outcome = json.loads(reported.result)
     if isinstance(outcome, dict) and _FORMAT in outcome:
         return joined(state.run, outcome)

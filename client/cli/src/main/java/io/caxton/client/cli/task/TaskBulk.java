@@ -117,12 +117,22 @@ final class TaskBulk {
                   ? "no tasks"
                   : TaskText.table(preview.getTasksList())
                       + (preview.getMatching() > preview.getTasksCount() ? "…\n" : "")
-                      + TaskText.repairs(preview.getTasksList())
+                      + repairs(preview)
                       + Text.plural(preview.getMatching(), "task")
                       + " would be "
                       + done
                       + (applies(true) ? ". Add --yes to confirm." : "."));
       return ExitCode.OK;
+    }
+
+    private static String repairs(ChangeTasksResponse preview) {
+      String shown = TaskText.repairs(preview.getTasksList());
+      return shown.isEmpty() || preview.getMatching() <= preview.getTasksCount()
+          ? shown
+          : shown
+              + "These are the failures of only the first "
+              + preview.getTasksCount()
+              + " tasks. Narrow the filter to see the others.\n";
     }
 
     private int change(
