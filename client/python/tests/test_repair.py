@@ -1,6 +1,8 @@
 """Resuming, pausing, declared options, versions and continuations."""
 
 import asyncio
+import os
+import subprocess
 import time
 
 import pytest
@@ -58,6 +60,26 @@ def test_a_retry_is_rejected_for_a_paused_run_that_has_not_failed(app):
         handle.resume_sync()
         handle.answer_sync(question.key, "yes")
         assert handle.result_sync(30)
+
+
+def test_a_bulk_preview_finds_a_fallback_beyond_its_examples(app, caxton_server):
+    provider = Provider("card", "mail")
+
+    @app.task
+    async def job(run: Run, pays: bool):
+        try:
+            await provider(run, "card" if pays else "gift")
+        except EffectFailed:
+            await provider(run, "invoice")
+        await provider(run, "mail")
+
+    with app.worker():
+        *_, last = map(failed, [job.submit_sync(number == 59) for number in range(60)])
+    command = [os.environ["CAXTON_COMMAND"], "run", "resume", "--queue", "job"]
+    output = subprocess.check_output(command, text=True)
+    assert f"Of the 60 tasks, 1 would keep a failure: {last.id}\n" in output
+    [kept] = [each for each in last.preview_resume_sync() if not each.runs_again]
+    assert "pays twice if 'invoice'" in kept.reason
 
 
 def test_a_redrive_keeps_the_id_and_a_handled_failure(app, caxton_server):

@@ -56,6 +56,9 @@ final class RepairPlan {
   /** The entries that a replay may no longer reach, and must not wait for. */
   final List<RecordedEffect> followers = new ArrayList<>();
 
+  /** For the preview of a handled failure, the last call that acted after it. */
+  final Map<String, String> fallbacks = new HashMap<>();
+
   private final HistoryOutline outline;
   private final NavigableMap<String, Long> reported;
   private final Map<String, String> readers = new HashMap<>();
@@ -298,6 +301,9 @@ final class RepairPlan {
     long first = Long.MAX_VALUE;
     for (Item failure : items) {
       if (isFailure(failure.entry()) && !decisions.containsKey(failure.key())) {
+        lastAction
+            .filter(other -> other.seen() >= failure.rank())
+            .ifPresent(other -> fallbacks.put(failure.key(), other.key()));
         boolean batched = inBatch.test(failure);
         Optional<Item> later =
             (batched ? lastBeyondBatch : last)

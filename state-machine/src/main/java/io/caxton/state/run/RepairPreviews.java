@@ -47,8 +47,16 @@ public final class RepairPreviews {
     while (!open.isEmpty() && entries.size() <= ENTRIES_MAX) {
       Task next = open.removeFirst();
       if (TaskPhase.hasFailed(next)) {
-        for (RepairPlan.Decision decision : family.plan(next).decisions.values()) {
+        RepairPlan plan = family.plan(next);
+        for (RepairPlan.Decision decision : plan.decisions.values()) {
           RepairedEntry.Builder line = describe(decision).setTaskId(next.getId());
+          if (!line.getRunsAgain() && plan.fallbacks.containsKey(line.getKey())) {
+            line.setReason(
+                line.getReason()
+                    + "; that pays twice if '"
+                    + plan.fallbacks.get(line.getKey())
+                    + "' or an earlier call was its fallback");
+          }
           if (line.getRunsAgain() && !next.hasPause() && !next.getOrderingKey().isEmpty()) {
             line.setReason(
                 line.getReason()

@@ -99,10 +99,10 @@ final class TaskBulk {
                           .setPreview(true)
                           .setPage(Page.newBuilder().setSize(EXAMPLES))
                           .build()));
-      return applies(yes) ? change(client, request, preview) : show(preview);
+      return applies(yes) ? change(client, request, preview) : show(client, request, preview);
     }
 
-    private int show(ChangeTasksResponse preview) {
+    private int show(CaxtonClient client, ChangeTasksRequest request, ChangeTasksResponse preview) {
       print(
           () ->
               Json.object(
@@ -117,22 +117,13 @@ final class TaskBulk {
                   ? "no tasks"
                   : TaskText.table(preview.getTasksList())
                       + (preview.getMatching() > preview.getTasksCount() ? "…\n" : "")
-                      + repairs(preview)
+                      + TaskText.repairs(preview.getTasksList())
+                      + KeptFailures.beyond(client, request, preview)
                       + Text.plural(preview.getMatching(), "task")
                       + " would be "
                       + done
                       + (applies(true) ? ". Add --yes to confirm." : "."));
       return ExitCode.OK;
-    }
-
-    private static String repairs(ChangeTasksResponse preview) {
-      String shown = TaskText.repairs(preview.getTasksList());
-      return shown.isEmpty() || preview.getMatching() <= preview.getTasksCount()
-          ? shown
-          : shown
-              + "These are the failures of only the first "
-              + preview.getTasksCount()
-              + " tasks. Narrow the filter to see the others.\n";
     }
 
     private int change(
