@@ -227,7 +227,9 @@ def test_an_operator_decides_whether_a_held_tool_runs_again(app, retries):
         with pytest.raises(RunFailed):
             (handle := job.submit_sync()).result_sync(30)
         down.clear()
-        [kept] = [each.key for each in handle.preview_resume_sync() if not each.runs_again]
-        handle.resume_sync(retry=[kept] if retries else [])
+        handle.resume_sync()
+        question = handle.question_sync(timeout=30)
+        assert not paid
+        handle.answer_sync(question.key, "repeat" if retries else "failed")
         handle.result_sync(30)
     assert len(paid) == retries

@@ -89,7 +89,7 @@ export async function recordCall(
   const key = run.live.scope().prefix + conversation.key(name);
   // Until the model has seen this error, a resume may continue the sub-agent or repeat the tool.
   const note = (failure: CallFailed) => {
-    if (kind !== "tool" || held || !(failure.origin || failure.outage)) return failure;
+    if (kind !== "tool" || !(failure.origin ? !held : failure.outage)) return failure;
     outages.add(key);
     if (conversation.exit) outages.awaitAnswer("");
     return failure;
@@ -103,6 +103,10 @@ export async function recordCall(
       refund();
       if (previous) await onAbandoned?.(call);
       throw new CallFailed(signal?.reason ?? reason, Boolean(signal?.aborted));
+    }
+    if (held && conversation.entry(name, `outage-${call.number - 1}`)) {
+      refund();
+      throw new EffectUnknown("the tool met an outage, and may have acted before that");
     }
     previous = call;
     if (call.number > 1) skipEarlierTries(run.live);
@@ -130,7 +134,9 @@ export async function recordCall(
       wasHeld ||= inDoubt;
       if (!hasFailed(error, call.number)) throw error;
       if (wasTurnedAway(error) && !current.getStore()?.said) refund();
-      throw note(new CallFailed(error, Boolean(signal?.aborted)));
+      const failure = new CallFailed(error, Boolean(signal?.aborted));
+      if (held && kind === "tool" && failure.outage) await run.note(`outage-${call.number}`, true);
+      throw note(failure);
     }
     return store(run, value);
   };
@@ -165,7 +171,8 @@ function isUnclear(error: unknown): boolean {
 function skipEarlierTries(live: Invocation): void {
   const { prefix, queue } = live.scope();
   for (const { key } of live.history.begunIn(prefix))
-    if (/^(changes|opaque|partial)-\d+$/.test(key.slice(prefix.length))) queue.begun.add(key);
+    if (/^(changes|opaque|outage|partial)-\d+$/.test(key.slice(prefix.length)))
+      queue.begun.add(key);
 }
 
 function originalOf(failure: Error, recorded: CallFailed): unknown {

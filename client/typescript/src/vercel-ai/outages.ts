@@ -52,7 +52,7 @@ export class Outages {
     const hidden = [...this.#keys].filter((key) => !this.#seen.has(key));
     this.reveal();
     const result = condition();
-    if (typeof result === "boolean") for (const key of hidden) this.#seen.delete(key);
+    if (!(result instanceof Promise)) for (const key of hidden) this.#seen.delete(key);
     return result;
   }
 

@@ -19,6 +19,22 @@ async function ask(tools: ToolSet): Promise<string> {
 }
 
 cases(0, {
+  async "a resume asks before it repeats a held tool"({ submit }) {
+    for (const answer of ["repeat", "failed"]) {
+      [down, paid.length] = [true, 0];
+      const tools = { pay: { ...pay, metadata: { caxton: { holdFor: "ops" } } } };
+      const handle = await submit(() => ask(tools), 1);
+      await assert.rejects(handle.result(), /scripted/);
+      down = false;
+      await handle.resume();
+      const question = await handle.question();
+      assert.equal(paid.length, 0);
+      await handle.answer(question, answer);
+      assert.match(String(await handle.result()), answer === "repeat" ? /paid/ : /^error/);
+      assert.equal(paid.length, Number(answer === "repeat"));
+    }
+  },
+
   async "a resume keeps an outage that a fallback has followed"({ submit }) {
     for (const place of ["onStepFinish", "prepareStep", "stopWhen", "stream", "beside"])
       for (const reaction of ["effect", "nested", "agent", "log"]) {

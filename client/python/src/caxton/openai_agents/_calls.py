@@ -101,11 +101,6 @@ async def record(
     holds = options.get("hold_for") is not None
     full_key = state.run._live.key_space().prefix + key
 
-    def note_failure() -> None:
-        # A held tool may have acted before its outage, so an operator must ask for the retry.
-        if not holds:
-            state.note_failure(full_key, state)
-
     def is_last(call: EffectCall, error: Exception) -> bool:
         held = holds and classify(error).kind >= Kind.SUSPECT
         if held or asks_for_later(error) or isinstance(error, EffectUnknown):
@@ -118,6 +113,9 @@ async def record(
 
     async def call_once(call: EffectCall) -> Record:
         nonlocal interrupted
+        if holds and state.run._live.history.settled(f"{full_key}/{_REPORTED}-{call.number - 1}"):
+            _refund(call)
+            raise EffectUnknown("the tool met an outage, and may have acted before that")
         call.__class__ = _WatchedCall
         # An interrupted try may have sent the key.
         vars(call)["_read_key"] = interrupted
@@ -141,8 +139,7 @@ async def record(
                 # As for earlier tries, a busy or unreachable provider charges nothing.
                 streamed = call._streamed or state.run._live.scope().said
                 if not streamed and was_turned_away(error):
-                    for budget, unit, _ in call._reserved:
-                        call.spent(budget, unit, 0)
+                    _refund(call)
                 begun = len(keys := state.run._live.scope().keys)
                 if (outcome := await recover(error) if recover else None) is None:
                     if state.parent and is_model:
@@ -156,7 +153,7 @@ async def record(
                     text = json.dumps({_FORMAT: 1, **await split(state.run, outcome)})
                     await state.run._value(f"{_REPORTED}-{call.number}", lambda: text)
                     # The attempt may end before this failure is delivered.
-                    note_failure()
+                    state.note_failure(full_key, state)
                     raise CallFailed(describe(error)) from error
         return {_FORMAT: 1, **await split(state.run, outcome or {})}
 
@@ -168,7 +165,7 @@ async def record(
         if not (reported := _reported(state, key)):
             error = _as_original(failure)
             raise error from error.__cause__
-        note_failure()
+        state.note_failure(full_key, state)
         outcome = json.loads(reported.result)
     if isinstance(outcome, dict) and _FORMAT in outcome:
         return joined(state.run, outcome)
@@ -235,6 +232,11 @@ class _CallUsage(Usage):
     def add(self, other: Usage) -> None:
         super().add(other)
         self.added.add(other)
+
+
+def _refund(call: EffectCall) -> None:
+    for budget, unit, _ in call._reserved:
+        call.spent(budget, unit, 0)
 
 
 def _reject_endless_retry(key: str, error: Exception) -> None:
