@@ -77,9 +77,10 @@ def test_a_bulk_preview_finds_a_fallback_beyond_its_examples(app, caxton_server)
         *_, last = map(failed, [job.submit_sync(number == 59) for number in range(60)])
     command = [os.environ["CAXTON_COMMAND"], "run", "resume", "--queue", "job"]
     output = subprocess.check_output(command, text=True)
-    assert f"Of the 60 tasks, 1 would keep a failure: {last.id}\n" in output
+    assert f"Of the 60 tasks, 1 may keep a failure: {last.id}\n" in output
     [kept] = [each for each in last.preview_resume_sync() if not each.runs_again]
     assert "pays twice if 'invoice'" in kept.reason
+    assert "pays twice" in str(last.preview_resume_sync(retry=["card"]))
 
 
 def test_a_redrive_keeps_the_id_and_a_handled_failure(app, caxton_server):

@@ -226,9 +226,10 @@ def test_an_operator_decides_whether_a_held_tool_runs_again(app, retries):
     with app.worker():
         with pytest.raises(RunFailed):
             (handle := job.submit_sync()).result_sync(30)
-        down.clear()
         handle.resume_sync()
+        handle.answer_sync(handle.question_sync(timeout=30).key, "repeat")
         question = handle.question_sync(timeout=30)
+        down.clear()
         assert not paid
         handle.answer_sync(question.key, "repeat" if retries else "failed")
         handle.result_sync(30)

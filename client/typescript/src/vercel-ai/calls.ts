@@ -90,6 +90,9 @@ export async function recordCall(
   // Until the model has seen this error, a resume may continue the sub-agent or repeat the tool.
   const note = (failure: CallFailed) => {
     if (kind !== "tool" || !(failure.origin ? !held : failure.outage)) return failure;
+    // A person's verdict would replace the try whose changes a replay restores.
+    if (held && conversation.entry(name, `changes-${conversation.entry(name)?.tries}`))
+      return failure;
     outages.add(key);
     if (conversation.exit) outages.awaitAnswer("");
     return failure;
@@ -105,6 +108,7 @@ export async function recordCall(
       throw new CallFailed(signal?.reason ?? reason, Boolean(signal?.aborted));
     }
     if (held && conversation.entry(name, `outage-${call.number - 1}`)) {
+      wasHeld = readKey = true;
       refund();
       throw new EffectUnknown("the tool met an outage, and may have acted before that");
     }

@@ -25,9 +25,10 @@ cases(0, {
       const tools = { pay: { ...pay, metadata: { caxton: { holdFor: "ops" } } } };
       const handle = await submit(() => ask(tools), 1);
       await assert.rejects(handle.result(), /scripted/);
-      down = false;
       await handle.resume();
+      await handle.answer(await handle.question(), "repeat");
       const question = await handle.question();
+      down = false;
       assert.equal(paid.length, 0);
       await handle.answer(question, answer);
       assert.match(String(await handle.result()), answer === "repeat" ? /paid/ : /^error/);

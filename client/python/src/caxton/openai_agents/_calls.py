@@ -114,6 +114,7 @@ async def record(
     async def call_once(call: EffectCall) -> Record:
         nonlocal interrupted
         if holds and state.run._live.history.settled(f"{full_key}/{_REPORTED}-{call.number - 1}"):
+            interrupted = True
             _refund(call)
             raise EffectUnknown("the tool met an outage, and may have acted before that")
         call.__class__ = _WatchedCall

@@ -56,7 +56,7 @@ final class RepairPlan {
   /** The entries that a replay may no longer reach, and must not wait for. */
   final List<RecordedEffect> followers = new ArrayList<>();
 
-  /** For the preview of a handled failure, the last call that acted after it. */
+  /** For the preview of a handled or forced failure, the last call that acted after it began. */
   final Map<String, String> fallbacks = new HashMap<>();
 
   private final HistoryOutline outline;
@@ -300,10 +300,13 @@ final class RepairPlan {
     Optional<Item> lastRace = lastRace(items);
     long first = Long.MAX_VALUE;
     for (Item failure : items) {
-      if (isFailure(failure.entry()) && !decisions.containsKey(failure.key())) {
+      if (isFailure(failure.entry())
+          && (isForced(failure.key()) || !decisions.containsKey(failure.key()))) {
         lastAction
-            .filter(other -> other.seen() >= failure.rank())
+            .filter(other -> other.seen() > failure.seen())
             .ifPresent(other -> fallbacks.put(failure.key(), other.key()));
+      }
+      if (isFailure(failure.entry()) && !decisions.containsKey(failure.key())) {
         boolean batched = inBatch.test(failure);
         Optional<Item> later =
             (batched ? lastBeyondBatch : last)

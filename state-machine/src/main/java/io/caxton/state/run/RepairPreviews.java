@@ -50,7 +50,8 @@ public final class RepairPreviews {
         RepairPlan plan = family.plan(next);
         for (RepairPlan.Decision decision : plan.decisions.values()) {
           RepairedEntry.Builder line = describe(decision).setTaskId(next.getId());
-          if (!line.getRunsAgain() && plan.fallbacks.containsKey(line.getKey())) {
+          if ((!line.getRunsAgain() || plan.isForced(line.getKey()))
+              && plan.fallbacks.containsKey(line.getKey())) {
             line.setReason(
                 line.getReason()
                     + "; that pays twice if '"

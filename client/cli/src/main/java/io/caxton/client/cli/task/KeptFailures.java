@@ -35,12 +35,15 @@ final class KeptFailures {
       response.getTasksList().stream()
           .filter(
               task ->
-                  !task.getRepair().getEntriesList().stream().allMatch(RepairedEntry::getRunsAgain))
+                  !task.getRepair().getRejection().isEmpty()
+                      || task.getRepair().getTruncated()
+                      || !task.getRepair().getEntriesList().stream()
+                          .allMatch(RepairedEntry::getRunsAgain))
           .forEach(task -> ids.add(task.getId()));
       page.setToken(response.getNextPageToken());
     } while (!page.getToken().isEmpty() && checked < TASKS_MAX);
     String counts =
-        "Of the %s%d tasks, %d would keep a failure"
+        "Of the %s%d tasks, %d may keep a failure"
             .formatted(page.getToken().isEmpty() ? "" : "first ", checked, ids.size());
     return ids.isEmpty()
         ? counts + ".\n"
