@@ -26,7 +26,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -70,7 +69,6 @@ final class HistoryComparison {
 
   // The outcome of the latest call of the handler.
   private ReplayLog log;
-  private Thread main;
   private Optional<ByteString> result;
   private Optional<Throwable> failure;
 
@@ -95,36 +93,23 @@ final class HistoryComparison {
     added.keySet().forEach(key -> differences.add(describeNew(key)));
     List<String> order = List.copyOf(log.reached.keySet());
     differences.sort(Comparator.comparingInt(difference -> order.indexOf(difference.key())));
-    long passed = passedPosition();
-    Set<String> removed = new LinkedHashSet<>();
-    Set<String> unchecked = new LinkedHashSet<>();
-    unreached()
-        .forEach(
-            entry -> (entry.getBegunPosition() < passed ? removed : unchecked).add(entry.getKey()));
-    removed.forEach(
-        key ->
-            differences.add(
-                new Difference(Kind.REMOVED, key, "recorded, but the code does not reach it")));
+    List<String> unreached = unreached().stream().map(RecordedEffect::getKey).distinct().toList();
+    boolean reachedEnd =
+        result.isPresent()
+            || unsettledKey()
+                .filter(key -> !completed && !log.concurrent.contains(key))
+                .isPresent();
+    if (reachedEnd) {
+      unreached.forEach(
+          key ->
+              differences.add(
+                  new Difference(Kind.REMOVED, key, "recorded, but the code does not reach it")));
+    }
     // After a placeholder, the handler's outcome says nothing about a real run.
     if (added.size() == renamed.size()) {
       failure.flatMap(this::compareFailure).or(this::compareResult).ifPresent(differences::add);
     }
-    return new ReplayReport(task.getId(), differences, List.copyOf(unchecked));
-  }
-
-  /** The code should have reached every entry that began before this position. */
-  private long passedPosition() {
-    Optional<String> end =
-        unsettledKey().filter(key -> !completed && !log.concurrent.contains(key));
-    if (result.isPresent() || end.filter(key -> log.wasReachedBy(main, key)).isPresent()) {
-      return Long.MAX_VALUE;
-    }
-    // A thread that stops the replay may be ahead of its siblings, such as an agent's other tools.
-    return recorded.stream()
-        .filter(entry -> end.isPresent() && log.wasReachedBy(main, entry.getKey()))
-        .mapToLong(RecordedEffect::getBegunPosition)
-        .max()
-        .orElse(0);
+    return new ReplayReport(task.getId(), differences, reachedEnd ? List.of() : unreached);
   }
 
   private void callHandler() {
@@ -146,11 +131,16 @@ final class HistoryComparison {
                     .setState(EffectState.EFFECT_STATE_FAILED)
                     .setCancelled(true)
                     .build()));
-    log = new ReplayLog(entries, !added.isEmpty());
     result = Optional.empty();
     failure = Optional.empty();
     FutureTask<ByteString> call = new FutureTask<>(this::handle);
-    main = Thread.startVirtualThread(call);
+    Thread main = Thread.ofVirtual().unstarted(call);
+    log =
+        new ReplayLog(
+            entries,
+            !added.isEmpty(),
+            () -> !main.equals(Thread.currentThread()) && !unreached().isEmpty());
+    main.start();
     try {
       result = Optional.of(call.get(timeout.toMillis(), TimeUnit.MILLISECONDS));
     } catch (ExecutionException e) {

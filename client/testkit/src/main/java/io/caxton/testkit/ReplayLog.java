@@ -23,6 +23,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /** Serves one call of a handler from recorded entries, and stops it where they have no answer. */
 final class ReplayLog implements RunLog {
@@ -46,6 +48,10 @@ final class ReplayLog implements RunLog {
     }
   }
 
+  private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+  private final BooleanSupplier maySiblingsFollow;
+  private long reachedNanos;
   private final List<RecordedEffect> entries;
   private final Map<String, RecordedEffect> byKey = new HashMap<>();
   private final Map<String, Thread> callers = new HashMap<>();
@@ -61,7 +67,8 @@ final class ReplayLog implements RunLog {
   Optional<Stop> stop = Optional.empty();
 
   /** With {@code changed} code, the replay does not wait for operations that may be gone. */
-  ReplayLog(List<RecordedEffect> entries, boolean changed) {
+  ReplayLog(List<RecordedEffect> entries, boolean changed, BooleanSupplier maySiblingsFollow) {
+    this.maySiblingsFollow = maySiblingsFollow;
     this.entries =
         changed
             ? entries.stream().map(entry -> entry.toBuilder().clearOrigin().build()).toList()
@@ -69,10 +76,6 @@ final class ReplayLog implements RunLog {
     entries.forEach(
         entry ->
             byKey.merge(entry.getKey(), entry, (first, next) -> first.getDerived() ? next : first));
-  }
-
-  synchronized boolean wasReachedBy(Thread thread, String key) {
-    return thread.equals(callers.get(key));
   }
 
   static String name(EntryKind kind) {
@@ -85,6 +88,7 @@ final class ReplayLog implements RunLog {
       throw stop.get();
     }
     reached.put(key, kind);
+    reachedNanos = System.nanoTime();
     callers.put(key, Thread.currentThread());
     RecordedEffect entry = byKey.get(key);
     if (entry != null && entry.getKind() != kind) {
@@ -105,8 +109,23 @@ final class ReplayLog implements RunLog {
   public synchronized void beforeCall(String key) {
     if (!Thread.currentThread().equals(callers.get(key))) {
       concurrent.add(key);
+    } else {
+      awaitSiblings();
     }
     throw stopAt(key);
+  }
+
+  /** An unfinished tool kept its thread in the recorded run too, while the other tools went on. */
+  private synchronized void awaitSiblings() {
+    try {
+      while (stop.isEmpty()
+          && System.nanoTime() - reachedNanos < QUIET_NANOS
+          && maySiblingsFollow.getAsBoolean()) {
+        wait(50);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   @Override

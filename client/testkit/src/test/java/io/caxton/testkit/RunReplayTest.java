@@ -119,32 +119,32 @@ class RunReplayTest {
     caxton.close();
   }
 
-  private static String withTools(DurableRun run, int threads) {
-    run.effect("model", String.class, call -> "");
-    try (ExecutorService pool = Executors.newFixedThreadPool(threads)) {
-      pool.execute(() -> run.effect("ask", Boolean.class, call -> run.approve("ok", "Pay?", 1)));
-      pool.execute(() -> run.effect("mail", String.class, call -> "sent"));
-    }
-    return "";
+  private static WorkflowHandler<String, String> withTools(int mails) {
+    return (run, input) -> {
+      try (ExecutorService pool = Executors.newFixedThreadPool(2)) {
+        pool.execute(() -> run.effect("ask", Boolean.class, call -> run.approve("ok", "Pay?", 1)));
+        for (int i = 0; i < mails; i++) {
+          String key = "mail-" + i;
+          pool.execute(() -> run.effect(key, String.class, call -> "sent"));
+        }
+      }
+      return "";
+    };
   }
 
   @Test
-  void shouldNotReportTheSiblingsOfAWaitingThreadAsRemoved() throws Exception {
+  void shouldCheckTheSiblingsOfAWaitingThread() throws Exception {
     Workflow<String, String> tools = Workflow.of("tools", String.class, String.class);
-    WorkflowHandler<String, String> recorded =
-        (run, input) -> {
-          run.effect("first", String.class, call -> "");
-          return withTools(run, 2);
-        };
-    try (Worker worker = Worker.builder(client).handle(tools, recorded).start()) {
+    try (Worker worker = Worker.builder(client).handle(tools, withTools(20)).start()) {
       RunHandle<String> handle = tools.submit(client, "");
       handle.awaitQuestion("ask/ok", Duration.ofSeconds(30));
       caxton.advance(Duration.ZERO);
-      ReplayReport report = export(handle.id()).against(tools, (run, input) -> withTools(run, 1));
-      assertThat(report.differences())
+      RunReplay replay = export(handle.id());
+      assertThat(replay.against(tools, withTools(20)))
+          .isEqualTo(new ReplayReport(handle.id(), List.of(), List.of()));
+      assertThat(replay.against(tools, withTools(19)).differences())
           .extracting(ReplayReport.Difference::key)
-          .containsExactly("first");
-      assertThat(report.uncheckedKeys()).containsExactly("mail");
+          .containsExactly("mail-19");
     }
   }
 
