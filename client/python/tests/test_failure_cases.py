@@ -204,6 +204,7 @@ def test_a_failure_is_classified_and_rebuilt(client, case):
         status,
         delay,
     )
+    assert failure.outage == (case["kind"] == "FAILED" and case["transient"])
     cause = failure.cause
     assert isinstance(cause, type(error))
     assert str(cause) == str(error)

@@ -14,7 +14,7 @@ import * as grpc from "@grpc/grpc-js";
 import axios from "axios";
 import OpenAI from "openai";
 
-import { classify, Kind, read, record } from "../dist/failure/index.js";
+import { classify, outages, Kind, read, record } from "../dist/failure/index.js";
 
 interface Case {
   protocol: "HTTP" | "gRPC";
@@ -147,6 +147,7 @@ for (const each of cases) {
       assert.deepEqual([failure.status, failure.retryAfter], [status, retryAfter]);
       assert.deepEqual(view(failure.cause), view(error));
       assert.ok(inspect(failure.cause));
+      assert.equal(outages.has(failure.cause), kind === Kind.FAILED && transient, name);
     }
   });
 }

@@ -148,6 +148,7 @@ class OperationFailed(FinalFailure):
     type = ""
     status: int | None = None
     traceback = ""
+    _outage = False
 
     def __init__(self, key: str, failure: str) -> None:
         super().__init__(key, failure)

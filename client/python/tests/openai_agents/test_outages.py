@@ -13,10 +13,11 @@ from agents import (
 )
 from agents.testing import ScriptedModel, assistant_message, function_call
 
-from caxton import EffectFailed, EffectUnknown, RunFailed
+from caxton import EffectFailed, EffectUnknown, RunFailed, current_run
 from caxton.openai_agents import Agent, CaxtonRunner
 from openai_agents.support import long
 
+SHAPES = ["plain", "step", "effect", "wrapped", "fallback"]
 SEEDS = [0, *(pytest.param(seed, marks=long) for seed in range(1, 28))]
 
 
@@ -35,7 +36,24 @@ def test_each_tool_pays_once_after_an_outage(app, seed):
         delay = rng.choice([0, 0.05, 0.2])
         payers.append(name)
 
+        shape = rng.choice(SHAPES) if error is ConnectionRefusedError else "plain"
+
         async def pay():
+            run = current_run()
+            if shape == "plain":
+                return await send()
+            if shape == "step":
+                return await run.step("card", send, tries=1)
+            try:
+                return await run.effect("card", send, tries=1)
+            except EffectFailed as failure:
+                if shape == "fallback":
+                    return await run.effect("bank", send, tries=1)
+                if shape == "wrapped":
+                    raise ValueError("unpaid") from failure
+                raise
+
+        async def send(call=None):
             await asyncio.sleep(delay)
             if down and error:
                 raise error
@@ -93,6 +111,10 @@ def test_each_tool_pays_once_after_an_outage(app, seed):
         with pytest.raises(RunFailed):
             (handle := job.submit_sync()).result_sync(30)
         before = [*paid]
+        if seed % 3 == 0:
+            handle.resume_sync()
+            with pytest.raises(RunFailed):
+                handle.result_sync(30)
         down.clear()
         handle.resume_sync()
         if ending == "undo":

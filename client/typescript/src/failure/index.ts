@@ -2,4 +2,4 @@
 
 export { type Classification, Kind } from "./classification.js";
 export { classify, isTransient, streamErrors, wasTurnedAway } from "./classifier.js";
-export { type Failure, read, record } from "./records.js";
+export { type Failure, innerOutage, outages, read, record } from "./records.js";

@@ -1,7 +1,8 @@
 // The JSON record of a failure. All SDKs share its fields, except `typescript`.
 
+import { OperationFailed } from "../errors.js";
 import { capture, messageOf, rebuild, typeOf } from "./causes.js";
-import { classify } from "./classifier.js";
+import { classify, wasTurnedAway } from "./classifier.js";
 import { failedEntries } from "./failed-entries.js";
 import { attempt, get, text } from "./responses.js";
 
@@ -37,6 +38,7 @@ export function record(error: unknown, unread: [string, string][] = []): Uint8Ar
       retry_after_millis: retryAfter,
       entries: entries.length ? entries : undefined,
       unread: unread.length && size > 256 ? Object.fromEntries(unread.slice(-100)) : undefined,
+      outage: Boolean(innerOutage(error)) || wasTurnedAway(error) || undefined,
       traceback: stacks
         .filter(Boolean)
         .map((stack) => stack.slice(-size))
@@ -64,6 +66,7 @@ export function read(data: Uint8Array | undefined, failureText: string): Failure
   const traceback = text(fields, "traceback");
   const cause =
     attempt(() => rebuild(type, message, get(fields, "typescript"))) ?? rebuild(type, message);
+  if (get(fields, "outage")) outages.add(cause);
   if (traceback) cause.stack = traceback;
   return {
     type,
@@ -75,4 +78,16 @@ export function read(data: Uint8Array | undefined, failureText: string): Failure
     unread: Object.entries(Object(get(fields, "unread")) as Record<string, string>),
     entries: [get(fields, "entries")].flat().filter((key) => typeof key === "string"),
   };
+}
+
+/** The rebuilt errors of calls that were turned away, which may have lost the signs of that. */
+export const outages = new WeakSet<object>();
+
+/** Returns the recorded failure of such a call, which may be wrapped. */
+export function innerOutage(error: unknown): OperationFailed | undefined {
+  return attempt(() =>
+    [error, get(error, "cause")]
+      .filter((each) => each instanceof OperationFailed)
+      .find(({ cause }) => outages.has(cause as object)),
+  );
 }

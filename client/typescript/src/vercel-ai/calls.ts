@@ -6,7 +6,7 @@ import { asksForLater, TRIES_DEFAULT } from "../engine/tries.js";
 import { markTool } from "../engine/unwinding.js";
 import { EffectFailed, EffectUnknown, FinalFailure, HandlerExit, TimeoutError } from "../errors.js";
 import { messageOf } from "../failure/causes.js";
-import { classify, wasTurnedAway, Kind } from "../failure/index.js";
+import { classify, innerOutage, wasTurnedAway, Kind } from "../failure/index.js";
 import { text } from "../failure/responses.js";
 import { pb } from "../protocol/index.js";
 import type { Conversation } from "./conversation.js";
@@ -23,7 +23,7 @@ export const keptErrors = new WeakSet<object>();
 class CallFailed extends FinalFailure {
   /** The symbols by which `isInstance` recognizes the AI SDK's errors. */
   readonly markers: string[];
-  /** Precedes the message. From it, a resume learns which call of a sub-agent to retry. */
+  /** Precedes the message. From it, a resume learns which inner call to retry. */
   readonly origin: string;
   /** Whether a resume may repeat a tool whose error no model has seen. */
   readonly outage: boolean;
@@ -33,11 +33,12 @@ class CallFailed extends FinalFailure {
     readonly aborted: boolean,
   ) {
     const kept = keptErrors.has(cause as object);
-    const key = !kept && modelErrors.get(cause as object);
+    const inner = innerOutage(cause);
+    const key = !kept && (modelErrors.get(cause as object) ?? inner?.key);
     const origin = key ? `'${key}' failed: ` : "";
     super(origin + messageOf(cause), { cause });
     this.origin = origin;
-    this.outage = !kept && wasTurnedAway(cause);
+    this.outage = !kept && (Boolean(inner) || wasTurnedAway(cause));
     this.name = text(cause, "name") || "Error";
     this.markers = Object.getOwnPropertySymbols(Object(cause))
       .filter((symbol) => Reflect.get(cause as object, symbol) === true)
@@ -89,7 +90,7 @@ export async function recordCall(
   const key = run.live.scope().prefix + conversation.key(name);
   // Until the model has seen this error, a resume may continue the sub-agent or repeat the tool.
   const note = (failure: CallFailed) => {
-    if (kind !== "tool" || !(failure.origin ? !held : failure.outage)) return failure;
+    if (kind !== "tool" || !(failure.outage || (failure.origin && !held))) return failure;
     // A person's verdict would replace the try whose changes a replay restores.
     if (held && conversation.entry(name, `changes-${conversation.entry(name)?.tries}`))
       return failure;

@@ -19,6 +19,35 @@ async function ask(tools: ToolSet): Promise<string> {
 }
 
 cases(0, {
+  async "a resume repeats a tool whose own operation met an outage"({ submit }) {
+    for (const shape of ["effect", "step", "wrapped", "fallback"]) {
+      [down, paid.length] = [true, 0];
+      const send = (key: string) => () =>
+        down ? Promise.reject(Object.assign(new Error(), { status: 503 })) : paid.push(key);
+      const handle = await submit((run) => {
+        const tool = action(async () => {
+          await run.effect("deposit", () => paid.push("deposit"));
+          try {
+            await run[shape === "step" ? "step" : "effect"]("card", send("card"), { tries: 1 });
+          } catch (cause) {
+            if (shape !== "fallback")
+              throw shape === "wrapped" ? new Error("unpaid", { cause }) : cause;
+            await run.effect("bank", send("bank"), { tries: 1 });
+          }
+          return "paid";
+        });
+        return ask({ tool });
+      }, 1);
+      for (const stillDown of [true, false]) {
+        await assert.rejects(handle.result(), /scripted/);
+        down = stillDown;
+        await handle.resume();
+      }
+      assert.equal(await handle.result(), "text:paid", shape);
+      assert.deepEqual(paid, ["deposit", shape === "fallback" ? "bank" : "card"]);
+    }
+  },
+
   async "a resume asks before it repeats a held tool"({ submit }) {
     for (const answer of ["repeat", "failed"]) {
       [down, paid.length] = [true, 0];

@@ -131,6 +131,10 @@ class DeliveryQueue(Generic[T]):
         if concurrent and not self._prefix and self.missing() and key not in self._history.entries:
             self.marker = self.marker or key
 
+    def skip(self, key: str) -> None:
+        """Keeps a replay from waiting for an entry that only an earlier try had."""
+        self._begun.add(key)
+
     def has_begun(self, key: str) -> bool:
         return key in self._begun
 

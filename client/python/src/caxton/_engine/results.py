@@ -71,6 +71,7 @@ def failed(kind: type[OperationFailed], entry: Message) -> OperationFailed:
     """Builds the exception from the record alone, so that it is the same in every pass."""
     error, failure = kind(entry.key, entry.failure), _failures.read(entry.result, entry.failure)
     error.type, error.status, error.traceback = failure.type, failure.status, failure.traceback
+    error._outage = failure.outage
     error.__cause__ = failure.cause
     if nested := [key for key in failure.entries if key.startswith(entry.key + "/")]:
         vars(error)["_nested"] = nested

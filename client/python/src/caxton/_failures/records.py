@@ -9,9 +9,10 @@ from traceback import format_exception
 from typing import Any
 
 from caxton._failures.causes import capture, rebuild
-from caxton._failures.classifier import classify
+from caxton._failures.classifier import classify, was_turned_away
 from caxton._failures.failed_entries import failed_entries
 from caxton._failures.responses import get, message_of
+from caxton.errors import OperationFailed
 
 _RECORD_BYTES_MAX = 32 * 1024
 _TEXT = re.compile(
@@ -33,15 +34,23 @@ class Failure:
     entries: tuple[str, ...] = ()
     """The keys of the recorded failures that caused this one."""
     unread: tuple[tuple[str, str], ...] = ()
+    outage: bool = False
+
+
+def inner_outage(error: BaseException) -> OperationFailed | None:
+    """Returns the recorded failure of a call that was turned away, which may be wrapped."""
+    causes = (error, error.__cause__)
+    return next((e for e in causes if isinstance(e, OperationFailed) and e._outage), None)
 
 
 def record(error: BaseException, unread: Sequence[tuple[str, str]] = ()) -> bytes:
     """Returns at most 32 KiB, and never raises."""
     found = classify(error)
-    delay, trace, entries = found.retry_after, "", []
+    delay, trace, entries, outage = found.retry_after, "", [], False
     with suppress(Exception):
         trace = "".join(format_exception(error))
         entries = [each.key for each in failed_entries(error, {})]
+        outage = bool(inner_outage(error)) or was_turned_away(error)
     for size, depth in ((8192, 3), (4096, 2), (2048, 1), (512, 0), (256, -1)):
         fields = {
             "type": type(error).__name__[:256],
@@ -50,6 +59,7 @@ def record(error: BaseException, unread: Sequence[tuple[str, str]] = ()) -> byte
             "retry_after_millis": None if delay is None else round(delay * 1000),
             "entries": entries or None,
             "unread": dict(unread[-100:]) if unread and size > 256 else None,
+            "outage": outage or None,
             "traceback": trace[-2 * size :],
         }
         details = {}
@@ -81,4 +91,5 @@ def read(data: bytes, failure_text: str) -> Failure:
         rebuild(fields["type"], fields["message"], fields.get("python")),
         tuple(map(str, entries)) if type(entries) is list else (),
         tuple(unread.items()) if type(unread) is dict else (),
+        fields.get("outage") is True,
     )

@@ -24,9 +24,16 @@ from caxton._engine.tries import TRIES_DEFAULT, asks_for_later
 from caxton._engine.witnesses import witnesses
 from caxton._environment import allows_lost_changes
 from caxton._failures import Kind, classify, was_turned_away
+from caxton._failures.records import inner_outage
 from caxton._log import describe
 from caxton._protocol import Message, pb
-from caxton.errors import EffectFailed, EffectUnknown, FinalFailure, PayloadError, RetryAfter
+from caxton.errors import (
+    EffectFailed,
+    EffectUnknown,
+    FinalFailure,
+    PayloadError,
+    RetryAfter,
+)
 from caxton.openai_agents._state import Options, State, current, rejection, setting
 from caxton.run.options import EffectOptions, tries_for
 
@@ -117,6 +124,8 @@ async def record(
             interrupted = True
             _refund(call)
             raise EffectUnknown("the tool met an outage, and may have acted before that")
+        for number in range(1, call.number):
+            state.run._live.scope().queue.skip(f"{full_key}/{_REPORTED}-{number}")
         call.__class__ = _WatchedCall
         # An interrupted try may have sent the key.
         vars(call)["_read_key"] = interrupted
@@ -147,7 +156,8 @@ async def record(
                         state.parent.note_failure(full_key, state)
                     raise CallFailed(describe(error)) from error
                 # Until the model has seen this error, a resume may run the tool again.
-                outage = was_turned_away(error) and not outcome.get("context")
+                inner = inner_outage(error)
+                outage = bool(inner or was_turned_away(error)) and not outcome.get("context")
                 resumable = not holds if "_of_model" in vars(error) else outage
                 # An operation of the error function may be a fallback.
                 if resumable and len(keys) == begun:
@@ -155,7 +165,8 @@ async def record(
                     await state.run._value(f"{_REPORTED}-{call.number}", lambda: text)
                     # The attempt may end before this failure is delivered.
                     state.note_failure(full_key, state)
-                    raise CallFailed(describe(error)) from error
+                    # From the message, a resume learns which inner call to retry.
+                    raise CallFailed(describe(inner or error)) from error
         return {_FORMAT: 1, **await split(state.run, outcome or {})}
 
     effect: Options = {**options, "tries": tries, "timeout": None}
