@@ -1,6 +1,7 @@
 """A resume repeats the tools whose errors no model has seen, in generated trees of agents."""
 
 import asyncio
+import builtins
 import random
 
 import pytest
@@ -17,7 +18,7 @@ from caxton import EffectFailed, EffectUnknown, RunFailed, current_run
 from caxton.openai_agents import Agent, CaxtonRunner
 from openai_agents.support import long
 
-SHAPES = ["plain", "step", "effect", "wrapped", "fallback"]
+SHAPES = ["plain", "step", "effect", "wrapped", "fallback", "gather", "group"]
 SEEDS = [0, *(pytest.param(seed, marks=long) for seed in range(1, 28))]
 
 
@@ -44,6 +45,12 @@ def test_each_tool_pays_once_after_an_outage(app, seed):
                 return await send()
             if shape == "step":
                 return await run.step("card", send, tries=1)
+            if shape in ("gather", "group"):
+                calls = run.effect("card", send, tries=1), run.effect("mail", mail, tries=1)
+                results = await asyncio.gather(*calls, return_exceptions=shape == "group")
+                if failures := [each for each in results if isinstance(each, Exception)]:
+                    raise builtins.ExceptionGroup("unpaid", failures)
+                return "ok"
             try:
                 return await run.effect("card", send, tries=1)
             except EffectFailed as failure:
@@ -52,6 +59,10 @@ def test_each_tool_pays_once_after_an_outage(app, seed):
                 if shape == "wrapped":
                     raise ValueError("unpaid") from failure
                 raise
+
+        async def mail(call):
+            if down:
+                raise error
 
         async def send(call=None):
             await asyncio.sleep(delay)

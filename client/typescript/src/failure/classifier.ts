@@ -52,7 +52,7 @@ export function wasTurnedAway(error: unknown, depth = CAUSES_MAX): boolean {
   );
 }
 
-function membersOf(error: unknown): unknown[] {
+export function membersOf(error: unknown): unknown[] {
   if (text(error, "name") === "SuppressedError")
     return [get(error, "error"), get(error, "suppressed")];
   const members = get(error, "errors");

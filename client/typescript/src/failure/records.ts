@@ -2,7 +2,7 @@
 
 import { OperationFailed } from "../errors.js";
 import { capture, messageOf, rebuild, typeOf } from "./causes.js";
-import { classify, wasTurnedAway } from "./classifier.js";
+import { classify, membersOf, wasTurnedAway } from "./classifier.js";
 import { failedEntries } from "./failed-entries.js";
 import { attempt, get, text } from "./responses.js";
 
@@ -84,10 +84,15 @@ export function read(data: Uint8Array | undefined, failureText: string): Failure
 export const outages = new WeakSet<object>();
 
 /** Returns the recorded failure of such a call, which may be wrapped. */
-export function innerOutage(error: unknown): OperationFailed | undefined {
-  return attempt(() =>
-    [error, get(error, "cause")]
-      .filter((each) => each instanceof OperationFailed)
-      .find(({ cause }) => outages.has(cause as object)),
-  );
+export function innerOutage(error: unknown, depth = 8): OperationFailed | undefined {
+  if (!error || !depth) return undefined;
+  return attempt(() => {
+    if (error instanceof OperationFailed)
+      return outages.has(error.cause as object) ? error : undefined;
+    const members = membersOf(error);
+    const found = (members.length ? members : [get(error, "cause")]).map((each) =>
+      innerOutage(each, depth - 1),
+    );
+    return found.every(Boolean) ? found.at(-1) : undefined;
+  });
 }

@@ -367,13 +367,18 @@ export class Run {
 
   /** @internal Records a fact about a try. Unlike a step, it is no progress that renews the attempts. */
   note(key: string, data: unknown): Promise<unknown> {
-    return this.#value(key, () => encode(data, `'${key}'`, false).toString());
+    return this.#value(key, () => encode(data, `'${key}'`, false).toString(), false);
   }
 
-  #value(key: string, fresh: (operation: Operation) => string | number): Promise<Entry> {
+  #value(
+    key: string,
+    fresh: (operation: Operation) => string | number,
+    reacts = true,
+  ): Promise<Entry> {
     const { live } = this;
     return live.enter(() => {
       const operation = this.#begin(key, pb.EntryKind.VALUE);
+      operation.origin.predetermined = !reacts;
       startLocal(live, operation, () => value(live, operation, () => fresh(operation)));
       return observe(live, operation);
     });

@@ -20,13 +20,23 @@ async function ask(tools: ToolSet): Promise<string> {
 
 cases(0, {
   async "a resume repeats a tool whose own operation met an outage"({ submit }) {
-    for (const shape of ["effect", "step", "wrapped", "fallback"]) {
+    for (const shape of ["effect", "step", "wrapped", "fallback", "group"]) {
       [down, paid.length] = [true, 0];
       const send = (key: string) => () =>
         down ? Promise.reject(Object.assign(new Error(), { status: 503 })) : paid.push(key);
       const handle = await submit((run) => {
         const tool = action(async () => {
           await run.effect("deposit", () => paid.push("deposit"));
+          if (shape === "group") {
+            const all = await Promise.allSettled(
+              ["a", "b"].map((key) => run.effect(key, send("card"), { tries: 1 })),
+            );
+            const errors = all.flatMap((each) =>
+              each.status === "rejected" ? [each.reason as unknown] : [],
+            );
+            if (errors.length) throw new AggregateError(errors);
+            return "paid";
+          }
           try {
             await run[shape === "step" ? "step" : "effect"]("card", send("card"), { tries: 1 });
           } catch (cause) {
@@ -44,7 +54,11 @@ cases(0, {
         await handle.resume();
       }
       assert.equal(await handle.result(), "text:paid", shape);
-      assert.deepEqual(paid, ["deposit", shape === "fallback" ? "bank" : "card"]);
+      assert.deepEqual(paid, [
+        "deposit",
+        shape === "fallback" ? "bank" : "card",
+        ...(shape === "group" ? ["card"] : []),
+      ]);
     }
   },
 

@@ -11,7 +11,7 @@ from typing import Any
 from caxton._failures.causes import capture, rebuild
 from caxton._failures.classifier import classify, was_turned_away
 from caxton._failures.failed_entries import failed_entries
-from caxton._failures.responses import get, message_of
+from caxton._failures.responses import get, members_of, message_of
 from caxton.errors import OperationFailed
 
 _RECORD_BYTES_MAX = 32 * 1024
@@ -37,10 +37,14 @@ class Failure:
     outage: bool = False
 
 
-def inner_outage(error: BaseException) -> OperationFailed | None:
+def inner_outage(error: BaseException | None, depth: int = 8) -> OperationFailed | None:
     """Returns the recorded failure of a call that was turned away, which may be wrapped."""
-    causes = (error, error.__cause__)
-    return next((e for e in causes if isinstance(e, OperationFailed) and e._outage), None)
+    if error is None or not depth:
+        return None
+    if isinstance(error, OperationFailed):
+        return error if error._outage else None
+    found = [inner_outage(each, depth - 1) for each in members_of(error) or [error.__cause__]]
+    return found[-1] if all(found) else None
 
 
 def record(error: BaseException, unread: Sequence[tuple[str, str]] = ()) -> bytes:

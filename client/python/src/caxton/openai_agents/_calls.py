@@ -27,13 +27,7 @@ from caxton._failures import Kind, classify, was_turned_away
 from caxton._failures.records import inner_outage
 from caxton._log import describe
 from caxton._protocol import Message, pb
-from caxton.errors import (
-    EffectFailed,
-    EffectUnknown,
-    FinalFailure,
-    PayloadError,
-    RetryAfter,
-)
+from caxton.errors import EffectFailed, EffectUnknown, FinalFailure, PayloadError, RetryAfter
 from caxton.openai_agents._state import Options, State, current, rejection, setting
 from caxton.run.options import EffectOptions, tries_for
 
@@ -124,6 +118,7 @@ async def record(
             interrupted = True
             _refund(call)
             raise EffectUnknown("the tool met an outage, and may have acted before that")
+        state.run._live.scope().queue.skip(f"{full_key}/{_INTERRUPTED}")
         for number in range(1, call.number):
             state.run._live.scope().queue.skip(f"{full_key}/{_REPORTED}-{number}")
         call.__class__ = _WatchedCall
@@ -162,7 +157,7 @@ async def record(
                 # An operation of the error function may be a fallback.
                 if resumable and len(keys) == begun:
                     text = json.dumps({_FORMAT: 1, **await split(state.run, outcome)})
-                    await state.run._value(f"{_REPORTED}-{call.number}", lambda: text)
+                    await state.run._value(f"{_REPORTED}-{call.number}", lambda: text, reacts=False)
                     # The attempt may end before this failure is delivered.
                     state.note_failure(full_key, state)
                     # From the message, a resume learns which inner call to retry.

@@ -377,8 +377,9 @@ class Run(RunContext):
             self._live.scheduler.advance()
         return pending
 
-    async def _value(self, key: str, fresh: Callable[[], str]) -> Message:
+    async def _value(self, key: str, fresh: Callable[[], str], reacts: bool = True) -> Message:
         live, operation = self._live, self._begin(key, pb.ENTRY_KIND_VALUE)
+        operation.origin.predetermined = not reacts
         return await call_local(
             live, operation, lambda: steps.value(live, operation, lambda: fresh().encode())
         )
