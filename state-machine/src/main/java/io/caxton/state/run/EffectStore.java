@@ -6,6 +6,7 @@ import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.index.HistoryKeys;
 import io.caxton.state.index.RowKeys;
+import io.caxton.state.question.QuestionStore;
 import io.caxton.state.replica.IndexedRows;
 import io.caxton.state.replica.Progress;
 import io.caxton.state.replica.Replica;
@@ -18,6 +19,8 @@ import io.caxton.v1.Charge;
 import io.caxton.v1.EffectState;
 import io.caxton.v1.EndEffect;
 import io.caxton.v1.EntryKind;
+import io.caxton.v1.NewQuestion;
+import io.caxton.v1.Question;
 import io.caxton.v1.RecordStep;
 import io.caxton.v1.RecordedEffect;
 import io.caxton.v1.Refusal;
@@ -214,7 +217,7 @@ final class EffectStore {
     if (!mayBegin(effect, begin)) {
       return asItIs(effect);
     }
-    if (mayHaveBeenLost(run, effect)) {
+    if (mayHaveBeenLost(fleet, run, effect, begin)) {
       measures.becameUnknown(fleet, effect, List.of());
       return asItIs(
           put(
@@ -263,12 +266,30 @@ final class EffectStore {
   }
 
   /** Whether the effect's next try may already have happened between a backup and its restore. */
-  private boolean mayHaveBeenLost(StoredRun.Builder run, RecordedEffect effect) {
+  private boolean mayHaveBeenLost(
+      Fleet fleet, StoredRun.Builder run, RecordedEffect effect, BeginEffect begin) {
     Progress now = replica.progress();
     return now.restoreTerms().getUnknownEffects()
         && run.getOriginWallMillis() < now.generation()
-        && effect.getState() != EffectState.EFFECT_STATE_UNKNOWN
-        && Math.max(effect.getBegunPosition(), effect.getEndedPosition()) <= now.restoredPosition();
+        && Math.max(effect.getBegunPosition(), effect.getEndedPosition()) <= now.restoredPosition()
+        && (effect.getState() != EffectState.EFFECT_STATE_UNKNOWN
+            || followsOldAnswer(fleet, effect, begin));
+  }
+
+  /** A person who allowed a repeat before the backup knew nothing of the tries that followed. */
+  private boolean followsOldAnswer(Fleet fleet, RecordedEffect effect, BeginEffect begin) {
+    String id =
+        QuestionStore.idInRun(effect.getRunId(), holdKey(effect), NewQuestion.getDefaultInstance());
+    Question question = replica.work().read(fleet.row(FleetTable.QUESTIONS, id));
+    // A question with permits has another id.
+    return question == null
+        ? begin.getSettled().startsWith("repeated, says ")
+        : question.getEndedPosition() <= replica.progress().restoredPosition();
+  }
+
+  /** The key of the question that the SDKs ask about the last try of a held effect. */
+  static String holdKey(RecordedEffect effect) {
+    return effect.getKey() + "/unknown-" + effect.getTries();
   }
 
   private static boolean mayBegin(RecordedEffect effect, BeginEffect begin) {

@@ -67,7 +67,7 @@ record SettleEffect(Replica replica, QuestionStore questions, RunStore runs) {
             .clearFailure()
             .setSettled((request.getRetry() ? "repeated, says " : "done, says ") + by));
     runs.rows.put(fleet, run.build());
-    String held = effect.getKey() + "/unknown-" + effect.getTries();
+    String held = EffectStore.holdKey(effect);
     questions
         .ofRun(fleet, run.getId())
         .filter(question -> QuestionStore.keyInRun(question).equals(held))

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.caxton.state.Generations;
 import io.caxton.state.fleet.FleetTable;
+import io.caxton.state.question.QuestionStore;
 import io.caxton.state.testing.TestReplica;
 import io.caxton.v1.AdvanceRunsRequest;
+import io.caxton.v1.AnswerQuestionRequest;
 import io.caxton.v1.BeginEffect;
 import io.caxton.v1.Command;
 import io.caxton.v1.EffectState;
@@ -22,6 +24,8 @@ import io.caxton.v1.ResumeClusterRequest;
 import io.caxton.v1.SendMessagesRequest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RestoredRunsTest extends RunFixture {
   private void restore(RestoreTerms.Builder terms) {
@@ -65,6 +69,34 @@ class RestoredRunsTest extends RunFixture {
     replica.submit("new");
     resumes();
     assertThat(send(begin("pay")).getBegun()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldNotRepeatAHeldEffectOnAnAnswerFromBeforeTheRestore(boolean before) {
+    String runId = send(begin("pay")).getRunId();
+    NewQuestion question = NewQuestion.newBuilder().setText("?").build();
+    send(item("pay/unknown-1").setAsk(question));
+    Command answer =
+        TestReplica.command(
+            AnswerQuestionRequest.newBuilder()
+                .setQuestionId(QuestionStore.idInRun(runId, "pay/unknown-1", question))
+                .setAnswer("repeat")
+                .setBy("ops"));
+    if (before) {
+      replica.apply(answer);
+    }
+    restore(RestoreTerms.newBuilder().setUnknownEffects(true));
+    if (!before) {
+      replica.apply(answer);
+    }
+    assertThat(resumes()).isTrue();
+    assertThat(send(item("pay").setBegin(BeginEffect.newBuilder().setNumber(2))).getBegun())
+        .isEqualTo(!before);
+    if (before) {
+      assertThat(send(item("pay").setBegin(BeginEffect.newBuilder().setNumber(3))).getBegun())
+          .isTrue();
+    }
   }
 
   @Test
