@@ -1,5 +1,5 @@
 from caxton._engine.history import History
-from caxton._engine.order import DeliveryQueue, Ticket
+from caxton._engine.order import DeliveryQueue, Stall, Ticket
 from caxton._protocol import pb
 
 
@@ -16,3 +16,22 @@ def test_a_late_report_of_a_retried_failure_holds_back_nothing():
     queue.settle(retried, 1)
 
     assert queue.next(lambda: 0) is other
+
+
+def test_a_replay_notices_a_late_branch_that_only_the_second_outcome_overtakes(monkeypatch):
+    queued = [True]
+    monkeypatch.setattr("caxton._engine.order._PATIENCE_SECONDS", 0)
+    monkeypatch.setattr("caxton._engine.contention.is_queued", lambda *_: bool(queued))
+    history, outcomes = History("run"), {"first": 1, "late": 2, "last": 3}
+    done = {"state": pb.EFFECT_STATE_DONE, "origin": pb.Origin(turn=1)}
+    history.load([pb.RecordedEffect(key=k, outcome=n, **done) for k, n in outcomes.items()], 3)
+    queue = DeliveryQueue(history, "")
+    for ticket in map(Ticket, ["first", "last"]):
+        ticket.kind, ticket.ready = pb.ENTRY_KIND_EFFECT, True
+        queue.add(ticket, expected=True)
+        queue.settle(ticket, outcomes[ticket.key])
+
+    assert queue.next(lambda: 1) is Stall.BEHIND
+    queued.clear()
+    assert (queue.next(lambda: 1).key, queue.is_late("late")) == ("first", False)
+    assert (queue.next(lambda: 1).key, queue.is_late("late")) == ("last", True)

@@ -202,7 +202,7 @@ export class DeliveryQueue<T extends Ticket> {
     const passed = (entry?: Entry) => entry && entry.outcome > 0 && entry.outcome < began;
     if (this.#held.length && passed(missing)) while (passed(this.#missing())) this.#expected.pop();
     else if (this.#held.length) this.#admit(true);
-    else if (outsideWait && this.#overtakes(head, missing) && this.#isQueued(missing))
+    else if (outsideWait && this.#overlaps(head, missing) && this.#isQueued(missing))
       return Stall.BEHIND;
     else this.#skip(head, last);
     return this.next(outsideWait);
@@ -291,15 +291,20 @@ export class DeliveryQueue<T extends Ticket> {
     return this.#settled.some(([, each]) => nameOf(each.key) === nameOf(key));
   }
 
-  #overtakes(head: T, { outcome }: Entry): boolean {
-    return this.history.known(head.key).origin.turn <= outcome && outcome < head.number!;
+  isLate(key: string): boolean {
+    return Boolean(this.overtaken?.has(key)) && this.history.known(key).outcome < this.#position;
+  }
+
+  /** Whether both were in progress together, so that this outcome or a later one may overtake. */
+  #overlaps(head: T, { outcome }: Entry): boolean {
+    return this.history.known(head.key).origin.turn <= outcome;
   }
 
   #skip(head: T, number: number): void {
     for (let missing; (missing = this.#missing()) && missing.origin.turn <= number;) {
       this.#expected.pop();
-      if (!this.#overtakes(head, missing)) continue;
-      this.#reordered = true;
+      if (!this.#overlaps(head, missing)) continue;
+      this.#reordered ||= missing.outcome < head.number!;
       // If nothing else was in its way, another replay would be no different.
       if (this.#contended || missing.origin.lagMillis || !this.#holdsPermit(missing.key))
         (this.overtaken ??= new Set()).add(missing.key);

@@ -210,7 +210,7 @@ class DeliveryQueue(Generic[T]):
                 self._expected.popleft()
         elif self._held:
             self._admit(inserted=True)
-        elif self._overtakes(head, missing) and outside_wait() and self._is_queued(missing):
+        elif self._overlaps(head, missing) and outside_wait() and self._is_queued(missing):
             return Stall.BEHIND
         else:
             self._skip(head, last, doubtful=bool(outside_wait()))
@@ -264,8 +264,12 @@ class DeliveryQueue(Generic[T]):
         name = contention.name_of(missing.key)
         return any(each.number and contention.name_of(each.key) == name for each in self.open)
 
-    def _overtakes(self, head: T, missing: Message) -> bool:
-        return bool(self._history.entries[head.key].origin.turn <= missing.outcome < head.number)
+    def _overlaps(self, head: T, missing: Message) -> bool:
+        """Whether both were in progress together, so that this outcome or a later may overtake."""
+        return bool(self._history.entries[head.key].origin.turn <= missing.outcome)
+
+    def is_late(self, key: str) -> bool:
+        return key in self.overtaken and self._history.entries[key].outcome < self.position
 
     def _waits_for(self, missing: Message, outside_wait: Callable[[], float]) -> bool:
         if self._is_behind(missing, outside_wait):
@@ -294,8 +298,8 @@ class DeliveryQueue(Generic[T]):
     def _skip(self, head: T, number: int, doubtful: bool) -> None:
         while (missing := self.missing()) and missing.origin.turn <= number:
             self._expected.popleft()
-            if self._overtakes(head, missing):
-                self.reordered = True
+            if self._overlaps(head, missing):
+                self.reordered |= missing.outcome < head.number
                 # If nothing else was in its way, another replay would be no different.
                 hindered = self._contended or missing.origin.lag_millis
                 if doubtful and (hindered or not self._holds_permit(missing)):

@@ -172,7 +172,7 @@ final class ExpectedOperations {
     if (expected.stream()
         .takeWhile(each -> each.getOrigin().getTurn() <= head.number)
         .filter(
-            each -> !begun.contains(each.getKey()) && !mayBeNested(each) && overtakes(head, each))
+            each -> !begun.contains(each.getKey()) && !mayBeNested(each) && overlaps(head, each))
         .filter(each -> !holders.contains(Keys.withoutDigits(each.getKey())))
         .noneMatch(each -> Contention.isQueued(each.getKey(), history.runId))) {
       return false;
@@ -183,10 +183,14 @@ final class ExpectedOperations {
     return now - queuedMillis < QUEUED_MILLIS_MAX;
   }
 
-  private boolean overtakes(Operation head, RecordedEffect missing) {
+  boolean isLate(String key, int position) {
+    return overtaken.contains(key) && history.entries.get(key).getOutcome() < position;
+  }
+
+  /** Whether both were in progress together, so that this outcome or a later one may overtake. */
+  private boolean overlaps(Operation head, RecordedEffect missing) {
     return mayBegin(missing)
-        && history.entries.get(head.key).getOrigin().getTurn() <= missing.getOutcome()
-        && missing.getOutcome() < head.number;
+        && history.entries.get(head.key).getOrigin().getTurn() <= missing.getOutcome();
   }
 
   void skipUpTo(Operation head, int last) {
@@ -196,9 +200,9 @@ final class ExpectedOperations {
         && (!onlyNested || mayBeNested(expected.peek()))) {
       RecordedEffect skipped = expected.remove();
       behindMillis = 0;
-      if (overtakes(head, skipped)) {
+      if (overlaps(head, skipped)) {
         overtaken.add(skipped.getKey());
-        reordered |= !onlyNested;
+        reordered |= !onlyNested && skipped.getOutcome() < head.number;
       }
     }
   }

@@ -317,7 +317,7 @@ final class Invocation {
                     .formatted(key, Keys.name(recorded), Keys.name(kind))),
             scope);
       }
-      if (scope.queue().expected.overtaken.contains(key)) {
+      if (scope.queue().expected.isLate(key, scope.queue().position)) {
         replayAgain(scope, key);
       }
       scheduler.operations.put(key, operation);
