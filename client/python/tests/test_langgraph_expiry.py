@@ -15,8 +15,16 @@ from waiting import until
 
 from caxton.errors import NotFound
 from caxton.langgraph import CaxtonSaver, _sweeper, serve_graph
+from caxton.testing import TestServer
 
 DAY = 86400
+
+
+@pytest.fixture(scope="module")
+def caxton_session_server():
+    """On the shared server, skipping weeks would also fire the timers of all earlier tests."""
+    with TestServer.start() as server:
+        yield server
 
 
 @pytest.fixture
