@@ -17,6 +17,7 @@ import org.w3c.dom.NodeList;
  */
 class TestSummary {
   private static final int SLOWEST_SHOWN = 15;
+  private static final int DETAIL_CHARS_MAX = 1_500;
 
   private record Timing(String name, double seconds) {}
 
@@ -55,8 +56,8 @@ class TestSummary {
       tests++;
       String label = name + "#" + test.getAttribute("name") + ": ";
       children(test, "skipped").forEach(skip -> skipped.add(label + reason(skip)));
-      children(test, "failure").forEach(failure -> failed.add(label + report));
-      children(test, "error").forEach(error -> failed.add(label + report));
+      children(test, "failure").forEach(failure -> failed.add(label + report + detail(failure)));
+      children(test, "error").forEach(error -> failed.add(label + report + detail(error)));
     }
   }
 
@@ -72,6 +73,12 @@ class TestSummary {
     return text.split("\n\\s+at ", 2)[0]
         .replaceFirst("^\\S+Exception: ", "")
         .replaceAll("\\s+", " ");
+  }
+
+  /** A CI service may keep only the end of the output, and none of the reports. */
+  private static String detail(Element failure) {
+    String text = reason(failure).strip();
+    return "\n    " + text.substring(0, Math.min(text.length(), DETAIL_CHARS_MAX));
   }
 
   private void print() {
