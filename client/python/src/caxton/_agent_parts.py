@@ -28,7 +28,7 @@ async def split(run: Run, result: T) -> T | dict[str, Any]:
         part = text[start : start + _PART_BYTES]
         # An interrupted try may have left the parts of another result.
         key = hashlib.sha256(f"{start}{part}".encode()).hexdigest()[:12]
-        keys.append((await run._value(key, partial(json.dumps, part))).key)
+        keys.append((await run._value(key, partial(json.dumps, part), reacts=False)).key)
     return {_FIELD: keys}
 
 

@@ -139,7 +139,7 @@ async def record(
                     interrupted |= classify(error).kind >= Kind.SUSPECT
                 if not is_last(call, error):
                     if interrupted:
-                        await state.run._value(_INTERRUPTED, lambda: "true")
+                        await state.run._value(_INTERRUPTED, lambda: "true", reacts=False)
                     raise
                 # As for earlier tries, a busy or unreachable provider charges nothing.
                 streamed = call._streamed or state.run._live.scope().said
