@@ -31,7 +31,9 @@ def test_a_replay_notices_a_late_branch_that_only_the_second_outcome_overtakes(m
         queue.add(ticket, expected=True)
         queue.settle(ticket, outcomes[ticket.key])
 
+    assert queue.next(lambda: 1).key == "first"
     assert queue.next(lambda: 1) is Stall.BEHIND
+    assert not queue.reordered and not queue.overtaken
     queued.clear()
-    assert (queue.next(lambda: 1).key, queue.is_late("late")) == ("first", False)
-    assert (queue.next(lambda: 1).key, queue.is_late("late")) == ("last", True)
+    assert queue.next(lambda: 1).key == "last"
+    assert queue.reordered and queue.overtaken == {"late"}

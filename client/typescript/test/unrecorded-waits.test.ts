@@ -64,6 +64,26 @@ cases(0, {
     assert.deepEqual(paid, ["fallback"]);
   },
 
+  async "long: a replay notices a late branch that only the second outcome overtakes"({ call }) {
+    let passes = 0;
+    const result = await call(async (run) => {
+      passes++;
+      const seen: number[] = [];
+      const gates = [gate(), gate(), gate()];
+      await Promise.all(
+        ["first", "late", "last"].map(async (key, i) => {
+          if (key === "late" && passes === 2) await gates[2]!.opened;
+          await run.step(key, () => gates[i - 1]?.opened);
+          seen.push(i);
+          gates[i]!.open();
+        }),
+      );
+      replay(run);
+      return seen;
+    });
+    assert.deepEqual(result, [0, 1, 2]);
+  },
+
   async "a loop of immediates sees the outcome that it polls for"({ call }) {
     const result = await call(async (run) => {
       const seen: number[] = [];

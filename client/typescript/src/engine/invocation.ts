@@ -282,7 +282,7 @@ export class Invocation {
     else if (recorded !== kind)
       problem = `was recorded as ${kindName(recorded)}, but the handler now uses it as ${kindName(kind)}. Give the changed operation a new key`;
     if (problem) throw this.fail(new FinalFailure(`key '${key}' ${problem}`));
-    if (scope.queue.isLate(key)) this.#arrivedLate(scope, key);
+    if (scope.queue.overtaken?.has(key)) this.#arrivedLate(scope, key);
     const timers = this.scheduler.timersOf(scope);
     timers.before("begun", key);
     const operation = new Operation(scope, key, kind);

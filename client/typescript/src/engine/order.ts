@@ -66,6 +66,8 @@ export class DeliveryQueue<T extends Ticket> {
   readonly #expected: Entry[];
   readonly #settled: [number, T][] = [];
   readonly #held: T[] = [];
+  /** The skipped entries that can still be in time, each with the start of the wait for it. */
+  #deferred?: [Entry, number][];
   #inserted?: Set<T>;
   /** The waits that began beside inserted calls. They compete with those, but delay nothing. */
   #added?: Set<T>;
@@ -181,6 +183,7 @@ export class DeliveryQueue<T extends Ticket> {
   next(outsideWait: boolean): T | Stall {
     let first;
     while ((first = this.#settled.at(-1)) && first[1].number !== first[0]) this.#settled.pop();
+    if (first) this.#expectAgain(first[0]);
     const missing = this.#missing();
     if (!first) {
       if (missing && this.#held.length && outsideWait && this.#waitsFor(missing))
@@ -202,7 +205,7 @@ export class DeliveryQueue<T extends Ticket> {
     const passed = (entry?: Entry) => entry && entry.outcome > 0 && entry.outcome < began;
     if (this.#held.length && passed(missing)) while (passed(this.#missing())) this.#expected.pop();
     else if (this.#held.length) this.#admit(true);
-    else if (outsideWait && this.#overlaps(head, missing) && this.#isQueued(missing))
+    else if (outsideWait && this.#overtakes(head, missing) && this.#isQueued(missing))
       return Stall.BEHIND;
     else this.#skip(head, last);
     return this.next(outsideWait);
@@ -291,23 +294,35 @@ export class DeliveryQueue<T extends Ticket> {
     return this.#settled.some(([, each]) => nameOf(each.key) === nameOf(key));
   }
 
-  isLate(key: string): boolean {
-    return Boolean(this.overtaken?.has(key)) && this.history.known(key).outcome < this.#position;
-  }
-
-  /** Whether both were in progress together, so that this outcome or a later one may overtake. */
-  #overlaps(head: T, { outcome }: Entry): boolean {
-    return this.history.known(head.key).origin.turn <= outcome;
+  #overtakes(head: T, { outcome }: Entry): boolean {
+    return this.history.known(head.key).origin.turn <= outcome && outcome < head.number!;
   }
 
   #skip(head: T, number: number): void {
+    const deferred = this.#deferred?.length;
     for (let missing; (missing = this.#missing()) && missing.origin.turn <= number;) {
       this.#expected.pop();
-      if (!this.#overlaps(head, missing)) continue;
-      this.#reordered ||= missing.outcome < head.number!;
+      if (missing.outcome > head.number!) {
+        watch(missing.key);
+        (this.#deferred ??= []).push([missing, this.#behindSince]);
+      }
+      if (!this.#overtakes(head, missing)) continue;
+      this.#reordered = true;
       // If nothing else was in its way, another replay would be no different.
       if (this.#contended || missing.origin.lagMillis || !this.#holdsPermit(missing.key))
         (this.overtaken ??= new Set()).add(missing.key);
+    }
+    if (this.#deferred?.length !== deferred)
+      this.#deferred?.sort(([a], [b]) => b.outcome - a.outcome);
+  }
+
+  /** Restores the deferred entries that the outcome `number` would overtake. */
+  #expectAgain(number: number): void {
+    while ((this.#deferred?.at(-1)?.[0].outcome ?? number) < number) {
+      const [entry, since] = this.#deferred!.pop()!;
+      if (this.begun.has(entry.key)) continue;
+      this.#expected.push(entry);
+      this.#behindSince = since;
     }
   }
 

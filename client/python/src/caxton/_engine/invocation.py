@@ -366,7 +366,7 @@ class Invocation:
             raise HandlerExit("the handler or step that started this operation has returned")
         self.check(scope)
         with self.lock:
-            if scope.queue.is_late(key):
+            if key in scope.queue.overtaken:
                 self._arrived_late(scope, key)
             scope.activity.enter()
             operation = self.scheduler.operations[key] = Operation(scope, key, kind)

@@ -80,6 +80,8 @@ class DeliveryQueue(Generic[T]):
         self._history = history
         self._prefix = prefix
         self._expected = deque(history.begun_in(prefix))
+        # A heap of the skipped entries that can still be in time: outcome, key, start of the wait.
+        self._deferred: list[tuple[int, str, float]] = []
         self._begun: set[str] = set()
         self._causes = {e.origin.turn - 1 for e in self._expected if not e.origin.lag_millis}
         self._replaying = bool(self._expected if prefix else history.entries)
@@ -180,6 +182,8 @@ class DeliveryQueue(Generic[T]):
         heap = self._heap
         while heap and heap[0][2].number != heap[0][0]:
             heapq.heappop(heap)
+        if heap and self._deferred:
+            self._expect_again(heap[0][0])
         missing = self.missing()
         if not heap:
             if missing and self._held and self._waits_for(missing, outside_wait):
@@ -210,7 +214,7 @@ class DeliveryQueue(Generic[T]):
                 self._expected.popleft()
         elif self._held:
             self._admit(inserted=True)
-        elif self._overlaps(head, missing) and outside_wait() and self._is_queued(missing):
+        elif self._overtakes(head, missing) and outside_wait() and self._is_queued(missing):
             return Stall.BEHIND
         else:
             self._skip(head, last, doubtful=bool(outside_wait()))
@@ -264,12 +268,8 @@ class DeliveryQueue(Generic[T]):
         name = contention.name_of(missing.key)
         return any(each.number and contention.name_of(each.key) == name for each in self.open)
 
-    def _overlaps(self, head: T, missing: Message) -> bool:
-        """Whether both were in progress together, so that this outcome or a later may overtake."""
-        return bool(self._history.entries[head.key].origin.turn <= missing.outcome)
-
-    def is_late(self, key: str) -> bool:
-        return key in self.overtaken and self._history.entries[key].outcome < self.position
+    def _overtakes(self, head: T, missing: Message) -> bool:
+        return bool(self._history.entries[head.key].origin.turn <= missing.outcome < head.number)
 
     def _waits_for(self, missing: Message, outside_wait: Callable[[], float]) -> bool:
         if self._is_behind(missing, outside_wait):
@@ -298,12 +298,23 @@ class DeliveryQueue(Generic[T]):
     def _skip(self, head: T, number: int, doubtful: bool) -> None:
         while (missing := self.missing()) and missing.origin.turn <= number:
             self._expected.popleft()
-            if self._overlaps(head, missing):
-                self.reordered |= missing.outcome < head.number
+            if doubtful and missing.outcome > head.number:
+                contention.watch(missing.key)
+                heapq.heappush(self._deferred, (missing.outcome, missing.key, self._behind_since))
+            elif self._overtakes(head, missing):
+                self.reordered = True
                 # If nothing else was in its way, another replay would be no different.
                 hindered = self._contended or missing.origin.lag_millis
                 if doubtful and (hindered or not self._holds_permit(missing)):
                     self.overtaken.add(missing.key)
+
+    def _expect_again(self, number: int) -> None:
+        """Restores the deferred entries that the outcome `number` would overtake."""
+        while self._deferred and self._deferred[0][0] < number:
+            _, key, since = heapq.heappop(self._deferred)
+            if key not in self._begun:
+                self._expected.appendleft(self._history.entries[key])
+                self._behind_since = since
 
     def _admit(self, inserted: bool) -> None:
         held, self._held, self.marker = self._held, [], ""

@@ -1,6 +1,7 @@
 package io.caxton.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.caxton.client.agent.EffectPolicy;
@@ -156,6 +157,38 @@ class ConcurrentHandlersTest extends WorkflowTestBase {
     for (var handle : Stream.generate(() -> FLOW.submit(client, "done")).limit(100).toList()) {
       assertThat(handle.result(PATIENCE)).isEqualTo("done");
     }
+  }
+
+  @Test
+  @Tag("long")
+  void shouldRejectAnEffectThatFollowsFromOvertakingALateBranch() throws Exception {
+    var handle =
+        start(
+            (run, input) -> {
+              boolean replays = calls.contains("late");
+              var begun = new CompletableFuture<String>();
+              var winner = new CompletableFuture<String>();
+              var first = run.startStep("first", String.class, begun::get);
+              var last = run.startStep("last", String.class, winner::get);
+              Thread.startVirtualThread(
+                  () -> {
+                    if (replays) {
+                      new Semaphore(0).acquireUninterruptibly();
+                    }
+                    run.step("late", String.class, () -> begun.complete("") + gate.get());
+                    winner.complete("late");
+                  });
+              first.get();
+              gate.complete("");
+              last.get();
+              String payee = winner.getNow("last");
+              run.effect("pay-" + payee, String.class, call -> note(payee));
+              replayOnce(run);
+              return "";
+            });
+    assertThatThrownBy(() -> handle.result(PATIENCE))
+        .hasMessageContaining("in place of the recorded 'pay-late'");
+    assertThat(calls).containsExactly("late");
   }
 
   @Test

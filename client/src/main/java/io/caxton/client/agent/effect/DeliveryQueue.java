@@ -209,6 +209,9 @@ final class DeliveryQueue {
     while (!heap.isEmpty() && heap.peek().operation.number != heap.peek().number) {
       heap.remove();
     }
+    if (!heap.isEmpty()) {
+      expected.expectAgain(heap.peek().number);
+    }
     RecordedEffect missing = expected.missing();
     if (heap.isEmpty()) {
       if (missing != null && !held.isEmpty() && expected.isBehind(missing)) {

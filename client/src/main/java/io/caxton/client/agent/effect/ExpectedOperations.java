@@ -3,9 +3,11 @@ package io.caxton.client.agent.effect;
 import io.caxton.v1.EntryKind;
 import io.caxton.v1.RecordedEffect;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -35,6 +37,11 @@ final class ExpectedOperations {
   private final long nestedPatienceMillis;
   private final long permitPatienceMillis;
   private final Deque<RecordedEffect> expected;
+
+  /** The skipped entries whose outcomes can still be delivered in order. */
+  private final PriorityQueue<RecordedEffect> deferred =
+      new PriorityQueue<>(Comparator.comparingInt(RecordedEffect::getOutcome));
+
   private final Set<String> begun = new HashSet<>();
   private final History history;
   private final Activity activity;
@@ -173,6 +180,7 @@ final class ExpectedOperations {
         .takeWhile(each -> each.getOrigin().getTurn() <= head.number)
         .filter(
             each -> !begun.contains(each.getKey()) && !mayBeNested(each) && overlaps(head, each))
+        .filter(each -> each.getOutcome() < head.number)
         .filter(each -> !holders.contains(Keys.withoutDigits(each.getKey())))
         .noneMatch(each -> Contention.isQueued(each.getKey(), history.runId))) {
       return false;
@@ -202,8 +210,19 @@ final class ExpectedOperations {
       behindMillis = 0;
       if (overlaps(head, skipped)) {
         overtaken.add(skipped.getKey());
-        reordered |= !onlyNested && skipped.getOutcome() < head.number;
+        if (skipped.getOutcome() < head.number) {
+          reordered |= !onlyNested;
+        } else if (!onlyNested) {
+          deferred.add(skipped);
+        }
       }
+    }
+  }
+
+  /** Restores the deferred entries that the outcome {@code number} would overtake. */
+  void expectAgain(int number) {
+    while (!deferred.isEmpty() && deferred.peek().getOutcome() < number) {
+      expected.addFirst(deferred.remove());
     }
   }
 }
