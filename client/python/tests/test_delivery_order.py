@@ -37,3 +37,23 @@ def test_a_replay_notices_a_late_branch_that_only_the_second_outcome_overtakes(m
     queued.clear()
     assert queue.next(lambda: 1).key == "last"
     assert queue.reordered and queue.overtaken == {"late"}
+
+
+def test_a_removed_operation_does_not_start_the_loser_of_a_later_race(monkeypatch):
+    monkeypatch.setattr("caxton._engine.order._PATIENCE_SECONDS", 0)
+    history, outcomes = History("run"), {"first": 1, "removed": 2, "winner": 3}
+    done = {"state": pb.EFFECT_STATE_DONE, "origin": pb.Origin(turn=1)}
+    history.load([pb.RecordedEffect(key=k, outcome=n, **done) for k, n in outcomes.items()], 3)
+    queue = DeliveryQueue(history, "")
+    first, winner, loser = map(Ticket, ["first", "winner", "loser"])
+    for ticket in (first, winner):
+        ticket.kind, ticket.ready = pb.ENTRY_KIND_EFFECT, True
+        queue.add(ticket, expected=True)
+        queue.settle(ticket, outcomes[ticket.key])
+    assert queue.next(lambda: 1) is first
+    loser.kind = pb.ENTRY_KIND_STEP
+    queue.add(loser, expected=True)
+    queue.hold(loser)
+
+    assert queue.next(lambda: 1) is winner
+    assert not loser.origin.inserted_at and not queue.reordered

@@ -183,7 +183,6 @@ export class DeliveryQueue<T extends Ticket> {
   next(outsideWait: boolean): T | Stall {
     let first;
     while ((first = this.#settled.at(-1)) && first[1].number !== first[0]) this.#settled.pop();
-    if (first) this.#expectAgain(first[0]);
     const missing = this.#missing();
     if (!first) {
       if (missing && this.#held.length && outsideWait && this.#waitsFor(missing))
@@ -196,8 +195,10 @@ export class DeliveryQueue<T extends Ticket> {
     // An inserted operation comes first in its turn, because the recorded ones may follow it.
     let last = number;
     for (const each of this.#inserted ?? []) last = Math.min(last, each.origin.turn - 1);
-    if (!missing || missing.origin.turn > last)
-      return last === number ? this.#take(head, true) : this.#takeInserted(last + 1, outsideWait);
+    if (!missing || missing.origin.turn > last) {
+      if (last !== number) return this.#takeInserted(last + 1, outsideWait);
+      return this.#awaitsDeferred(head, outsideWait) ? Stall.BEHIND : this.#take(head, true);
+    }
     if (outsideWait && this.#waitsFor(missing)) return Stall.BEHIND;
     if (this.marker) return Stall.CHANGED;
     // If the code has passed it, a step without an entry may be an old loser, and not new.
@@ -207,7 +208,7 @@ export class DeliveryQueue<T extends Ticket> {
     else if (this.#held.length) this.#admit(true);
     else if (outsideWait && this.#overtakes(head, missing) && this.#isQueued(missing))
       return Stall.BEHIND;
-    else this.#skip(head, last);
+    else this.#skip(head, last, outsideWait);
     return this.next(outsideWait);
   }
 
@@ -231,11 +232,15 @@ export class DeliveryQueue<T extends Ticket> {
     let entry;
     while ((entry = this.#expected.at(-1)) && this.begun.has(entry.key)) {
       this.#expected.pop();
-      if (this.#queued) this.#patience = PATIENCE_MILLIS;
-      this.#queued = false;
-      this.deadline = this.#behindSince = 0;
+      this.#endWait();
     }
     return entry;
+  }
+
+  #endWait(): void {
+    if (this.#queued) this.#patience = PATIENCE_MILLIS;
+    this.#queued = false;
+    this.deadline = this.#behindSince = 0;
   }
 
   /** The time of a call that new code has added must not lead away from a recorded effect. */
@@ -298,13 +303,13 @@ export class DeliveryQueue<T extends Ticket> {
     return this.history.known(head.key).origin.turn <= outcome && outcome < head.number!;
   }
 
-  #skip(head: T, number: number): void {
+  #skip(head: T, number: number, doubtful: boolean): void {
     const deferred = this.#deferred?.length;
     for (let missing; (missing = this.#missing()) && missing.origin.turn <= number;) {
       this.#expected.pop();
-      if (missing.outcome > head.number!) {
+      if (doubtful && missing.outcome > head.number!) {
         watch(missing.key);
-        (this.#deferred ??= []).push([missing, this.#behindSince]);
+        (this.#deferred ??= []).push([missing, this.#behindSince || now()]);
       }
       if (!this.#overtakes(head, missing)) continue;
       this.#reordered = true;
@@ -316,14 +321,22 @@ export class DeliveryQueue<T extends Ticket> {
       this.#deferred?.sort(([a], [b]) => b.outcome - a.outcome);
   }
 
-  /** Restores the deferred entries that the outcome `number` would overtake. */
-  #expectAgain(number: number): void {
-    while ((this.#deferred?.at(-1)?.[0].outcome ?? number) < number) {
-      const [entry, since] = this.#deferred!.pop()!;
-      if (this.begun.has(entry.key)) continue;
-      this.#expected.push(entry);
-      this.#behindSince = since;
+  /** Gives up on the deferred entries that `head` overtakes, unless one is still queued. */
+  #awaitsDeferred(head: T, outsideWait: boolean): boolean {
+    for (let first; (first = this.#deferred?.at(-1)) && first[0].outcome < head.number!;) {
+      const [late, since] = first;
+      if (!this.begun.has(late.key) && this.#overtakes(head, late)) {
+        this.#behindSince = since;
+        if (outsideWait && this.#isQueued(late)) return true;
+        // Without a sign of a limiter, the code has probably been removed.
+        const hindered = this.#contended || late.origin.lagMillis > 0;
+        this.#reordered ||= hindered;
+        if (hindered || !this.#holdsPermit(late.key)) (this.overtaken ??= new Set()).add(late.key);
+      }
+      this.#deferred!.pop();
+      this.#endWait();
     }
+    return false;
   }
 
   #admit(inserted: boolean): Stall {

@@ -182,8 +182,6 @@ class DeliveryQueue(Generic[T]):
         heap = self._heap
         while heap and heap[0][2].number != heap[0][0]:
             heapq.heappop(heap)
-        if heap and self._deferred:
-            self._expect_again(heap[0][0])
         missing = self.missing()
         if not heap:
             if missing and self._held and self._waits_for(missing, outside_wait):
@@ -194,13 +192,15 @@ class DeliveryQueue(Generic[T]):
             self._admit(inserted=bool(missing))
             return Stall.IDLE
         number, _, head = heap[0]
-        if not missing and not self._inserted:
+        if not missing and not self._inserted and not self._deferred:
             return self._take(head, in_order=True)
         # An inserted operation comes first in its turn, because the recorded ones may follow it.
         turn = min((each.origin.turn for each in self._inserted), default=number + 1)
         last = min(number, turn - 1)
         if not missing or missing.origin.turn > last:
             if last == number:
+                if self._awaits_deferred(head, number, outside_wait):
+                    return Stall.BEHIND
                 return self._take(head, in_order=True)
             return self._take_inserted(turn, outside_wait)
         if self._waits_for(missing, outside_wait):
@@ -240,10 +240,13 @@ class DeliveryQueue(Generic[T]):
     def missing(self) -> Message | None:
         while self._expected and self._expected[0].key in self._begun:
             self._expected.popleft()
-            if self._queued:
-                self._patience = _PATIENCE_SECONDS
-            self.deadline, self._behind_since, self._queued = 0, 0, False
+            self._end_wait()
         return self._expected[0] if self._expected else None
+
+    def _end_wait(self) -> None:
+        if self._queued:
+            self._patience = _PATIENCE_SECONDS
+        self.deadline, self._behind_since, self._queued = 0, 0, False
 
     def _missing_effect(self) -> str:
         effects = (each.key for each in self._expected if each.kind == pb.ENTRY_KIND_EFFECT)
@@ -299,7 +302,7 @@ class DeliveryQueue(Generic[T]):
         while (missing := self.missing()) and missing.origin.turn <= number:
             self._expected.popleft()
             if doubtful and missing.outcome > head.number:
-                contention.watch(missing.key)
+                self._waited(missing)
                 heapq.heappush(self._deferred, (missing.outcome, missing.key, self._behind_since))
             elif self._overtakes(head, missing):
                 self.reordered = True
@@ -308,13 +311,22 @@ class DeliveryQueue(Generic[T]):
                 if doubtful and (hindered or not self._holds_permit(missing)):
                     self.overtaken.add(missing.key)
 
-    def _expect_again(self, number: int) -> None:
-        """Restores the deferred entries that the outcome `number` would overtake."""
+    def _awaits_deferred(self, head: T, number: int, outside_wait: Callable[[], float]) -> bool:
+        """Gives up on the deferred entries that `head` overtakes, unless one is still queued."""
         while self._deferred and self._deferred[0][0] < number:
-            _, key, since = heapq.heappop(self._deferred)
-            if key not in self._begun:
-                self._expected.appendleft(self._history.entries[key])
-                self._behind_since = since
+            _, key, self._behind_since = self._deferred[0]
+            late = self._history.entries[key]
+            if key not in self._begun and self._overtakes(head, late):
+                if outside_wait() and self._is_queued(late):
+                    return True
+                # Without a sign of a limiter, the code has probably been removed.
+                hindered = self._contended or late.origin.lag_millis > 0
+                self.reordered |= hindered
+                if hindered or not self._holds_permit(late):
+                    self.overtaken.add(key)
+            heapq.heappop(self._deferred)
+            self._end_wait()
+        return False
 
     def _admit(self, inserted: bool) -> None:
         held, self._held, self.marker = self._held, [], ""

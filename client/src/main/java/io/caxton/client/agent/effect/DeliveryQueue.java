@@ -209,9 +209,6 @@ final class DeliveryQueue {
     while (!heap.isEmpty() && heap.peek().operation.number != heap.peek().number) {
       heap.remove();
     }
-    if (!heap.isEmpty()) {
-      expected.expectAgain(heap.peek().number);
-    }
     RecordedEffect missing = expected.missing();
     if (heap.isEmpty()) {
       if (missing != null && !held.isEmpty() && expected.isBehind(missing)) {
@@ -230,6 +227,9 @@ final class DeliveryQueue {
       last = Math.min(last, each.origin.getTurn() - 1);
     }
     if (missing == null || missing.getOrigin().getTurn() > last) {
+      if (last == head.number && expected.awaitsDeferred(head)) {
+        return Status.BEHIND;
+      }
       return last == head.number ? take(head, true, deliver) : takeInserted(last + 1, deliver);
     }
     if (expected.isBehind(missing) || (held.isEmpty() && expected.isQueued(head))) {

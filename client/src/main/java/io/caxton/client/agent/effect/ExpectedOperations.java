@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The recorded operations that a replay has not begun yet, and how long it waits for them. */
 final class ExpectedOperations {
@@ -166,7 +167,15 @@ final class ExpectedOperations {
   }
 
   boolean isQueued(Operation head) {
-    lostPermit |= hasLostPermit(missing());
+    return isQueued(
+        head,
+        missing(),
+        expected.stream().takeWhile(each -> each.getOrigin().getTurn() <= head.number));
+  }
+
+  private boolean isQueued(
+      Operation head, RecordedEffect first, Stream<RecordedEffect> candidates) {
+    lostPermit |= hasLostPermit(first);
     if (reordered || lostPermit) {
       return false; // Waiting can no longer restore the order.
     }
@@ -176,8 +185,7 @@ final class ExpectedOperations {
             .filter(each -> each.hasCode() && each.number != 0)
             .map(each -> Keys.withoutDigits(each.key))
             .collect(Collectors.toSet());
-    if (expected.stream()
-        .takeWhile(each -> each.getOrigin().getTurn() <= head.number)
+    if (candidates
         .filter(
             each -> !begun.contains(each.getKey()) && !mayBeNested(each) && overlaps(head, each))
         .filter(each -> each.getOutcome() < head.number)
@@ -219,10 +227,20 @@ final class ExpectedOperations {
     }
   }
 
-  /** Restores the deferred entries that the outcome {@code number} would overtake. */
-  void expectAgain(int number) {
-    while (!deferred.isEmpty() && deferred.peek().getOutcome() < number) {
-      expected.addFirst(deferred.remove());
+  /** Gives up on the deferred entries that {@code head} overtakes, unless one is still queued. */
+  boolean awaitsDeferred(Operation head) {
+    while (!deferred.isEmpty() && deferred.peek().getOutcome() < head.number) {
+      RecordedEffect late = deferred.peek();
+      if (!begun.contains(late.getKey()) && overlaps(head, late)) {
+        if (isQueued(head, late, Stream.of(late))) {
+          return true;
+        }
+        // The handler's own thread would not be late, so its code has been removed.
+        reordered |= late.getOrigin().getLagMillis() > 0;
+      }
+      deferred.remove();
+      queuedMillis = 0;
     }
+    return false;
   }
 }
