@@ -10,7 +10,9 @@ import java.net.ServerSocket;
  * safe, because the system may hand it out again at once.
  */
 public final class TestPorts {
-  private static final int FIRST = 21_000;
+  /** Below the ports of the system tests, which run concurrently and restart their nodes. */
+  private static final int FIRST = 11_000;
+
   private static final int COUNT = 1_000;
 
   /** Concurrent test processes start at different ports. */
