@@ -57,3 +57,30 @@ def test_a_removed_operation_does_not_start_the_loser_of_a_later_race(monkeypatc
 
     assert queue.next(lambda: 1) is winner
     assert not loser.origin.inserted_at and not queue.reordered
+
+
+def test_a_replay_does_not_skip_what_follows_a_queued_operation(monkeypatch):
+    monkeypatch.setattr("caxton._engine.order._PATIENCE_SECONDS", 0)
+    monkeypatch.setattr("caxton._engine.contention.is_queued", lambda key, *_: key == "late")
+    history, turns = History("run"), {"first": 1, "late": 1, "then": 3, "last": 1}
+    entries = [
+        pb.RecordedEffect(key=key, outcome=n, state=pb.EFFECT_STATE_DONE, origin={"turn": turn})
+        for n, (key, turn) in enumerate(turns.items(), 1)
+    ]
+    history.load(entries, 4)
+    queue = DeliveryQueue(history, "")
+
+    def begin(key):
+        ticket = Ticket(key)
+        ticket.kind, ticket.ready = pb.ENTRY_KIND_EFFECT, True
+        queue.add(ticket, expected=True)
+        queue.settle(ticket, history.entries[key].outcome)
+        return ticket
+
+    first, last = begin("first"), begin("last")
+    assert queue.next(lambda: 1) is first
+    assert queue.next(lambda: 1) is Stall.BEHIND
+    for key in ("late", "then"):
+        assert begin(key) is queue.next(lambda: 1)
+    assert queue.next(lambda: 1) is last
+    assert not queue.reordered and not queue.overtaken

@@ -208,6 +208,8 @@ export class DeliveryQueue<T extends Ticket> {
     else if (this.#held.length) this.#admit(true);
     else if (outsideWait && this.#overtakes(head, missing) && this.#isQueued(missing))
       return Stall.BEHIND;
+    // The missing entry may follow a deferred one.
+    else if (last === number && this.#awaitsDeferred(head, outsideWait)) return Stall.BEHIND;
     else this.#skip(head, last, outsideWait);
     return this.next(outsideWait);
   }

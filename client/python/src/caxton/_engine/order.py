@@ -214,7 +214,10 @@ class DeliveryQueue(Generic[T]):
                 self._expected.popleft()
         elif self._held:
             self._admit(inserted=True)
-        elif self._overtakes(head, missing) and outside_wait() and self._is_queued(missing):
+        elif (self._overtakes(head, missing) and outside_wait() and self._is_queued(missing)) or (
+            # The missing entry may follow a deferred one.
+            last == number and self._awaits_deferred(head, number, outside_wait)
+        ):
             return Stall.BEHIND
         else:
             self._skip(head, last, doubtful=bool(outside_wait()))

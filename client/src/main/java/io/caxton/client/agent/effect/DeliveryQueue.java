@@ -239,6 +239,10 @@ final class DeliveryQueue {
       return Status.CHANGED;
     }
     if (held.isEmpty()) {
+      // The missing entry may follow a deferred one.
+      if (last == head.number && expected.awaitsDeferred(head)) {
+        return Status.BEHIND;
+      }
       expected.skipUpTo(head, last);
     } else if (expected.hasPassed(head)) {
       // A step without an entry may be an old loser, and not new.

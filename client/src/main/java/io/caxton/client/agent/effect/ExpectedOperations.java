@@ -238,8 +238,9 @@ final class ExpectedOperations {
         // The handler's own thread would not be late, so its code has been removed.
         reordered |= late.getOrigin().getLagMillis() > 0;
       }
-      deferred.remove();
-      queuedMillis = 0;
+      if (begun.contains(deferred.remove().getKey())) {
+        queuedMillis = 0;
+      }
     }
     return false;
   }
