@@ -1,6 +1,7 @@
 package io.caxton.jepsen.net;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,7 +60,7 @@ final class Diallers {
   private static boolean holds(long pid, String link) {
     try (Stream<Path> files = Files.list(Path.of("/proc", Long.toString(pid), "fd"))) {
       return files.anyMatch(file -> points(file, link));
-    } catch (IOException gone) {
+    } catch (IOException | UncheckedIOException gone) {
       return false;
     }
   }
