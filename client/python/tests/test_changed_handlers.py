@@ -214,6 +214,39 @@ async def test_a_lower_limit_needs_only_one_replay(app):
     assert len(passes) == 2
 
 
+@pytest.mark.long
+@pytest.mark.parametrize("limit", [2, 4])
+async def test_replays_give_up_their_order_only_if_a_shared_limit_is_lower(app, limit):
+    passes, paid, slots = [], [], asyncio.Semaphore(limit)
+    name = "lowered" if limit < 4 else "unchanged"
+
+    @app.task
+    async def fan_out(run: Run):
+        passes.append(run.id)
+        ended, turns = [], [asyncio.Event() for _ in range(5)]
+        turns[4].set()
+        await asyncio.sleep(0.01)
+
+        async def one(n):
+            async with slots if run.attempt > 1 else asyncio.Lock():
+                await run.step(f"{name}-{n}", turns[n + 1].wait)
+                await run.effect(f"pay-{n}", lambda call: paid.append(n))
+            ended.append(n)
+            turns[n].set()
+
+        await asyncio.gather(*map(one, range(4)))
+        replay(run)
+        return ended
+
+    if limit == 4:  # Other code holds a permit for a while.
+        await slots.acquire()
+        asyncio.get_running_loop().call_later(20, slots.release)
+    async with app.worker():
+        orders = await asyncio.gather(*(fan_out.call() for _ in range(20)))
+    assert len(paid) == 80
+    assert len(passes) < 60 if limit < 4 else orders == [[3, 2, 1, 0]] * 20
+
+
 async def test_a_new_version_marker_does_not_change_a_winner(app):
     paid, gate = [], Gate()
 

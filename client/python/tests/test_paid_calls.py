@@ -12,6 +12,7 @@ from waiting import until, until_suspended
 
 import caxton
 from caxton import Run, RunFailed, SyncRun
+from caxton._engine.tries import Tries
 
 
 def rejection(status, **headers):
@@ -401,3 +402,22 @@ async def test_a_cancelled_effect_that_loses_its_client_stays_unknown(app):
     async with app.worker():
         assert await reply.call() == "fallback"
     assert len(calls) == 1
+
+
+async def test_no_call_begins_if_the_lease_ends_after_its_intent(app, monkeypatch):
+    paid, once = [], Tries.once
+
+    async def after_a_freeze(tries, live, *args):
+        monkeypatch.setattr(Tries, "once", once)
+        with monkeypatch.context() as patch:
+            patch.setattr(live.agent, "expires", 0)
+            return await once(tries, live, *args)
+
+    @app.task(backoff=0)
+    async def pay(run: Run):
+        await run.effect("pay", lambda call: paid.append(call.number))
+
+    monkeypatch.setattr(Tries, "once", after_a_freeze)
+    async with app.worker():
+        await pay.call()
+    assert paid == [2]

@@ -12,6 +12,7 @@ import {
 } from "caxton-sdk";
 import { testServer } from "caxton-sdk/testing";
 import { z } from "zod";
+import { Tries } from "../dist/engine/tries.js";
 import { cases, gate, untilSuspended } from "./serving.js";
 
 const rejection = (status: number, headers = {}) =>
@@ -189,4 +190,27 @@ test("generated defaults are the same in every pass", async (t) => {
     await run.step<object>("step", () => ({}), { returns }),
   ]);
   await (await testServer(t)).check(f, {}, { drive: (handle) => handle.signal("next", {}) });
+});
+
+test("no call begins if the lease ends after its intent", async (t) => {
+  const server = await testServer(t);
+  const paid: number[] = [];
+  const app = new App();
+  const pay = app.task("pay", { backoff: 0 }, (run) =>
+    run.effect("pay", (call) => paid.push(call.number)),
+  );
+  const once = t.mock.method(
+    Tries.prototype,
+    "once",
+    function (this: Tries, ...args: Parameters<Tries["once"]>) {
+      once.mock.restore();
+      Object.defineProperty(args[0].agent, "expired", { value: true, configurable: true });
+      const result = this.once(...args);
+      Reflect.deleteProperty(args[0].agent, "expired");
+      return result;
+    },
+  );
+  await server.serve(app);
+  await pay.call();
+  assert.deepEqual(paid, [2]);
 });

@@ -84,6 +84,40 @@ cases(0, {
     assert.deepEqual(result, [0, 1, 2]);
   },
 
+  async "long: replays give up their order only if a shared limit is lower"({ submit }) {
+    for (const limit of [4, 2]) {
+      const waiting: (() => void)[] = [];
+      let [free, passes, paid] = [limit, 0, 0];
+      const fanOut = async (run: Run) => {
+        passes++;
+        const ended: number[] = [];
+        const turns = [gate(), gate(), gate(), gate()];
+        await sleep(10);
+        await Promise.all(
+          turns.map(async (turn, n) => {
+            if (run.attempt > 1 && free-- <= 0) await new Promise<void>((go) => waiting.push(go));
+            try {
+              await run.step(`limited-${n}`, () => turns[n + 1]?.opened);
+              await run.effect(`pay-${n}`, () => paid++);
+            } finally {
+              if (run.attempt > 1 && free++ < 0) waiting.shift()!();
+            }
+            ended.push(n);
+            turn.open();
+          }),
+        );
+        replay(run);
+        return ended.join();
+      };
+      const orders = await Promise.all(
+        Array.from({ length: 20 }, async () => (await submit(fanOut)).result()),
+      );
+      assert.equal(paid, 80);
+      if (limit < 4) assert.ok(passes < 60, `${passes} passes`);
+      else assert.deepEqual(new Set(orders), new Set(["3,2,1,0"]));
+    }
+  },
+
   async "a loop of immediates sees the outcome that it polls for"({ call }) {
     const result = await call(async (run) => {
       const seen: number[] = [];

@@ -7,7 +7,11 @@ const OTHER_KEY_MILLIS_MAX = 60_000;
 const WATCHED_MAX = 10_000;
 
 /** The steps and effects whose code is running in this process. */
-export const calls = new Set<{ key: string; scope: { invocation: { history: object } } }>();
+export const calls = new Set<{
+  key: string;
+  origin: { lagMillis: number };
+  scope: { invocation: { history: object } };
+}>();
 const begunAt = new Map<string, number>();
 let laggedAt = -Infinity;
 

@@ -248,9 +248,13 @@ export class Invocation {
     return scope?.invocation === this ? scope : this.root;
   }
 
-  check(scope: Scope): void {
-    // After a pause of the process, the handler may wake before the lease thread does.
+  /** After a pause of the process, the handler may wake before the lease thread does. */
+  checkLease(): void {
     if (this.agent.expired) this.stop("the worker's lease has ended");
+  }
+
+  check(scope: Scope): void {
+    this.checkLease();
     if (scope.closed || (this.ended.done && (scope.incomplete || !scope.owner))) throw scope.exit();
   }
 
@@ -327,8 +331,9 @@ export class Invocation {
   }
 
   #arrivedLate(scope: Scope, key: string): void {
-    const problem = `the handler reached '${key}' too late to observe it in its recorded order`;
-    this.replayAgain(problem, scope);
+    let problem = `the handler reached '${key}' too late to observe it in its recorded order`;
+    if (scope.queue.isHopeless(key)) problem += ", because a limiter now admits fewer operations";
+    else this.replayAgain(problem, scope);
     scope.queue.overtaken = undefined;
     warn(`run ${this.grant.taskId} continues as if its code had changed: ${problem}`);
   }

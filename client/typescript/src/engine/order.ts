@@ -4,6 +4,7 @@ import { pb } from "../protocol/index.js";
 import { now } from "../time.js";
 import { isQueued, nameOf, noteBegun, watch } from "./contention.js";
 import type { Entry, History } from "./history.js";
+import * as loweredLimits from "./lowered-limits.js";
 
 // How long a replay waits for a recorded operation whose branch may be behind a lock or a timer.
 const PATIENCE_MILLIS = 5000;
@@ -60,6 +61,8 @@ export class DeliveryQueue<T extends Ticket> {
   marker?: string;
   /** The code is known to have seen another order than before. */
   #reordered = false;
+  /** The name of the operations whose limiter is too small for the recorded order. */
+  #lowered?: string;
   /** The code is reacting to its start or to an outcome. */
   reacting: boolean;
   // Both lists have their first element at the end.
@@ -108,6 +111,15 @@ export class DeliveryQueue<T extends Ticket> {
     return this.#replaying && !this.deadline;
   }
 
+  get openCalls(): number {
+    return [...this.open].filter((each) => each.kind < pb.EntryKind.VALUE).length;
+  }
+
+  /** Whether a lowered limit keeps every replay from observing this operation in order. */
+  isHopeless(key: string): boolean {
+    return this.#lowered !== undefined && (this.#reordered || this.#lowered === nameOf(key));
+  }
+
   limitPatience(millis: number): void {
     this.#patience = Math.min(this.#patience, millis);
   }
@@ -123,6 +135,7 @@ export class DeliveryQueue<T extends Ticket> {
     if (!ticket.isLocal && !known && (this.#inserted?.size || this.#missing()))
       this.#insert(ticket, this.#position + 1, this.history.seen + 1);
     noteBegun(ticket.key, !this.reacting);
+    loweredLimits.noteBegun(this, ticket.key);
   }
 
   /** Whether a timer, which may be the deadline of `guarded`, ends only because the replay waits. */
@@ -280,8 +293,19 @@ export class DeliveryQueue<T extends Ticket> {
     this.#behindSince ||= now();
     watch(missing.key);
     if (!this.#patience) return false;
+    const name = nameOf(missing.key);
+    if (loweredLimits.hasAllPermits(this, name) && this.#hasPassedLimiter(name)) {
+      this.#lowered = name;
+      this.#patience = 0;
+      return false;
+    }
     this.deadline ||= now() + this.#patience + 1.5 * missing.origin.lagMillis;
-    if (now() < this.deadline) return true;
+    if (now() < this.deadline) {
+      if (this.open.size) loweredLimits.noteHolder(this);
+      return true;
+    }
+    const quiet = !isQueued(missing.key, this.history, now() - this.#behindSince);
+    if (quiet && this.#hasPassedLimiter(name)) loweredLimits.noteFutileWait(this, name);
     // The code has changed, and the same operation may be missing from each turn of a loop.
     this.#patience = 0;
     return false;
@@ -290,8 +314,9 @@ export class DeliveryQueue<T extends Ticket> {
   #isQueued({ key }: Entry): boolean {
     const waited = now() - this.#behindSince;
     const futile = (this.#reordered || waited > HOLDING_MILLIS) && this.#holdsPermit(key);
-    this.#queued = !futile && isQueued(key, this.history, waited);
+    this.#queued = !futile && !this.isHopeless(key) && isQueued(key, this.history, waited);
     if (this.#queued) this.deadline = now() + QUEUED_MILLIS;
+    if (this.#queued) loweredLimits.noteHolder(this);
     this.#contended ||= this.#queued;
     return this.#queued;
   }
@@ -299,6 +324,10 @@ export class DeliveryQueue<T extends Ticket> {
   /** A sibling that waits for its turn may hold the permit, as after a limit was lowered. */
   #holdsPermit(key: string): boolean {
     return this.#settled.some(([, each]) => nameOf(each.key) === nameOf(key));
+  }
+
+  #hasPassedLimiter(name: string): boolean {
+    return this.openCalls > 0 && [...this.begun].some((key) => nameOf(key) === name);
   }
 
   #overtakes(head: T, { outcome }: Entry): boolean {

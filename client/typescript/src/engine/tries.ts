@@ -118,6 +118,7 @@ export class Tries {
     number: number,
     mode?: "detached" | "look-up",
   ): Promise<unknown> {
+    live.checkLease();
     if (operation.stopped.done) throw new Dropped();
     const scope = (operation.inner = new Scope(live, operation));
     const span = startSpan(live, scope, number, mode === "look-up");

@@ -296,11 +296,14 @@ class Invocation:
         scope = self.scope()
         return scope if scope.owner or not self.framework_keys else self.framework_keys() or scope
 
-    def check(self, scope: Scope | None = None) -> None:
-        scope = scope or self.scope()
-        # After a pause of the process, the handler may wake before the I/O loop does.
+    def check_lease(self) -> None:
+        """After a pause of the process, the handler may wake before the I/O loop does."""
         if time.monotonic() >= self.agent.expires:
             self.stop("the worker's lease has ended")
+
+    def check(self, scope: Scope | None = None) -> None:
+        scope = scope or self.scope()
+        self.check_lease()
         if scope.closed or (self.ended.done and (scope.incomplete or not scope.owner)):
             raise scope.exit()
 
@@ -419,7 +422,10 @@ class Invocation:
 
     def _arrived_late(self, scope: Scope, key: str) -> None:
         problem = f"the handler reached '{key}' too late to observe it in its recorded order"
-        self.replay_again(scope, problem)
+        if scope.queue.is_hopeless(key):
+            problem += ", because a limiter now admits fewer operations"
+        else:
+            self.replay_again(scope, problem)
         scope.queue.overtaken.clear()
         log.warning("run %s continues in another order: %s", self.grant.task_id, problem)
 

@@ -8,7 +8,7 @@ from collections.abc import Callable
 from enum import Enum, auto
 from typing import Generic, TypeVar
 
-from caxton._engine import contention
+from caxton._engine import contention, lowered_limits
 from caxton._engine.history import History
 from caxton._protocol import Message, pb
 from caxton._runtime import Promise
@@ -74,6 +74,8 @@ class DeliveryQueue(Generic[T]):
         self.overtaken: set[str] = set()
         # The code is known to have seen another order than before.
         self.reordered = False
+        # The name of the operations whose limiter is too small for the recorded order.
+        self._lowered: str | None = None
         # The first version marker without an entry, until the replay has caught up.
         self.marker = ""
 
@@ -123,6 +125,7 @@ class DeliveryQueue(Generic[T]):
             ticket.origin.inserted_at = self._history.seen + 1
             self._added.add(ticket)
         contention.note_begun(ticket.key, not self.reacting)
+        lowered_limits.note_begun(self, ticket.key)
 
     def abandon(self, ticket: T) -> None:
         """If the code once reacted to this outcome, a race now has another winner."""
@@ -136,6 +139,12 @@ class DeliveryQueue(Generic[T]):
     def skip(self, key: str) -> None:
         """Keeps a replay from waiting for an entry that only an earlier try had."""
         self._begun.add(key)
+
+    def is_hopeless(self, key: str) -> bool:
+        """Whether a lowered limit keeps every replay from observing this operation in order."""
+        if self._lowered is None:
+            return False
+        return self.reordered or self._lowered == contention.name_of(key)
 
     def has_begun(self, key: str) -> bool:
         return key in self._begun
@@ -263,9 +272,11 @@ class DeliveryQueue(Generic[T]):
     def _is_queued(self, missing: Message) -> bool:
         waited = self._waited(missing)
         futile = (self.reordered or waited > _HOLDING_SECONDS) and self._holds_permit(missing)
+        futile |= self.is_hopeless(missing.key)
         self._queued = not futile and contention.is_queued(missing.key, self._history, waited)
         if self._queued:
             self._contended = True
+            lowered_limits.note_holder(self)
             self.deadline = time.monotonic() + _QUEUED_SECONDS
         return self._queued
 
@@ -273,6 +284,12 @@ class DeliveryQueue(Generic[T]):
         """A sibling that waits for its turn may hold the permit, as after a limit was lowered."""
         name = contention.name_of(missing.key)
         return any(each.number and contention.name_of(each.key) == name for each in self.open)
+
+    def open_calls(self) -> int:
+        return sum(each.kind < pb.ENTRY_KIND_VALUE for each in self.open)
+
+    def _has_passed_limiter(self, name: str) -> bool:
+        return self.open_calls() > 0 and any(contention.name_of(k) == name for k in self._begun)
 
     def _overtakes(self, head: T, missing: Message) -> bool:
         return bool(self._history.entries[head.key].origin.turn <= missing.outcome < head.number)
@@ -290,13 +307,22 @@ class DeliveryQueue(Generic[T]):
         return bool(lagged and effects) and ticket.key not in self._history.entries
 
     def _is_behind(self, missing: Message, outside_wait: Callable[[], float]) -> bool:
-        self._waited(missing)
+        waited = self._waited(missing)
         if not self._patience or not (longest := outside_wait()):
+            return False
+        name = contention.name_of(missing.key)
+        if lowered_limits.has_all_permits(self, name) and self._has_passed_limiter(name):
+            self._lowered, self._patience = name, 0
             return False
         lag = min(longest, 1.5 * missing.origin.lag_millis / 1000)
         self.deadline = self.deadline or time.monotonic() + self._patience + lag
         if time.monotonic() < self.deadline:
+            if self.open:
+                lowered_limits.note_holder(self)
             return True
+        quiet = not contention.is_queued(missing.key, self._history, waited)
+        if quiet and self._has_passed_limiter(name):
+            lowered_limits.note_futile_wait(self, name)
         # The code has changed, and the same operation may be missing from each turn of a loop.
         self._patience = 0
         return False

@@ -94,6 +94,7 @@ class Tries:
         detached: bool = False,
     ) -> Any:
         """Runs one try. A `detached` one is left behind when the operation is stopped."""
+        live.check_lease()
         with live.lock:
             if operation.stopped.done:
                 raise Dropped

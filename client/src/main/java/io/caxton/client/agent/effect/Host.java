@@ -11,6 +11,9 @@ public interface Host {
   /** Whether the handler was told to stop. */
   boolean isStopped();
 
+  /** Stops the handler if a pause of the process has outlasted the agent's lease. */
+  default void checkLease() {}
+
   /** The task's attempt, from 1. */
   default int attempt() {
     return 1;

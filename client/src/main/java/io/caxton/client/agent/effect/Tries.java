@@ -242,7 +242,9 @@ final class Tries {
   }
 
   private <T> T inside(Scope scope, Callable<T> code) throws Exception {
+    live.host.checkLease();
     synchronized (live.lock) {
+      live.interrupted();
       live.check(scope);
       scope.main = Thread.currentThread();
       scope.activity.enter(scope.main);

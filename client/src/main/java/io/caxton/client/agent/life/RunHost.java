@@ -68,6 +68,13 @@ final class RunHost implements Host {
   }
 
   @Override
+  public void checkLease() {
+    if (agent.lease().over(agent.nanoTime()) && task.stop(RunningTask.Stop.EXPIRED)) {
+      agent.counters().interrupted.increment();
+    }
+  }
+
+  @Override
   public TracedRun traced() {
     return task.traced();
   }
