@@ -32,7 +32,10 @@ export class History {
   readonly #byScope = new Map<string, string[]>();
   readonly #withoutTurn: Entry[] = [];
 
-  constructor(public runId: string) {}
+  constructor(
+    public runId: string,
+    readonly queue = "",
+  ) {}
 
   load(entries: Entry[], outcomes: number): void {
     this.completeThrough(outcomes);

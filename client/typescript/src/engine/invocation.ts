@@ -88,7 +88,7 @@ export class Invocation {
     readonly grant: pb.Grant,
     private readonly host: Host,
   ) {
-    this.history = new History(grant.runId);
+    this.history = new History(grant.runId, grant.queue);
     this.journal = new Journal(agent, grant, this.history);
     this.scheduler = new Scheduler(this.root, this.journal, this.history, host);
     this.ended = this.scheduler.ended;

@@ -10,6 +10,7 @@ const VALID_MILLIS = 60_000;
 
 interface Replay {
   readonly deadline: number;
+  readonly history: { queue: string };
   readonly openCalls: number;
 }
 
@@ -21,24 +22,19 @@ interface Evidence {
   calls: WeakSet<object>;
 }
 
-const holders = new Set<Replay>();
+/** The replays that have waited with open operations, which may hold permits. */
+export const holders = new Set<Replay>();
 const evidence = new Map<string, Evidence>();
 
-/** The replay waits until its deadline with open operations, which may hold permits. */
-export function noteHolder(replay: Replay): void {
-  for (const oldest of holders) {
-    if (oldest.deadline > now()) break;
-    holders.delete(oldest);
-  }
-  holders.add(replay);
-}
+const idOf = (replay: Replay, key: string) => `${replay.history.queue} ${nameOf(key)}`;
 
 export function noteBegun(replay: Replay, key: string): void {
-  const known = evidence.size && recent(nameOf(key));
-  if (known && replay.openCalls > known.permits) evidence.delete(nameOf(key));
+  const known = evidence.size && recent(idOf(replay, key));
+  if (known && replay.openCalls > known.permits) evidence.delete(idOf(replay, key));
 }
 
-export function noteFutileWait(replay: Replay, name: string): void {
+export function noteFutileWait(replay: Replay, key: string): void {
+  const name = idOf(replay, key);
   const known = recent(name);
   const permits = replay.openCalls;
   if (!isAlone(replay)) evidence.delete(name);
@@ -48,8 +44,8 @@ export function noteFutileWait(replay: Replay, name: string): void {
 }
 
 /** Whether successive replays have stalled with as many calls, and nobody has got more. */
-export function hasAllPermits(replay: Replay, name: string): boolean {
-  const known = recent(name);
+export function hasAllPermits(replay: Replay, key: string): boolean {
+  const known = recent(idOf(replay, key));
   if (!known || known.last - known.first < EVIDENCE_MILLIS) return false;
   return known.permits === replay.openCalls && isAlone(replay);
 }

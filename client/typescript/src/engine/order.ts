@@ -84,7 +84,7 @@ export class DeliveryQueue<T extends Ticket> {
   #since = now();
 
   constructor(
-    private readonly history: History,
+    readonly history: History,
     private readonly prefix: string,
   ) {
     const expected = history.begunIn(prefix);
@@ -301,7 +301,7 @@ export class DeliveryQueue<T extends Ticket> {
     }
     this.deadline ||= now() + this.#patience + 1.5 * missing.origin.lagMillis;
     if (now() < this.deadline) {
-      if (this.open.size) loweredLimits.noteHolder(this);
+      if (this.open.size) loweredLimits.holders.add(this);
       return true;
     }
     const quiet = !isQueued(missing.key, this.history, now() - this.#behindSince);
@@ -316,7 +316,7 @@ export class DeliveryQueue<T extends Ticket> {
     const futile = (this.#reordered || waited > HOLDING_MILLIS) && this.#holdsPermit(key);
     this.#queued = !futile && !this.isHopeless(key) && isQueued(key, this.history, waited);
     if (this.#queued) this.deadline = now() + QUEUED_MILLIS;
-    if (this.#queued) loweredLimits.noteHolder(this);
+    if (this.#queued && this.open.size) loweredLimits.holders.add(this);
     this.#contended ||= this.#queued;
     return this.#queued;
   }

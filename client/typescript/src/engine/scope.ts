@@ -6,6 +6,7 @@ import { EMPTY, pb } from "../protocol/index.js";
 import type { Context } from "../trace.js";
 import { calls } from "./contention.js";
 import type { Entry, History } from "./history.js";
+import { holders } from "./lowered-limits.js";
 import { DeliveryQueue, type Ticket } from "./order.js";
 import type { Timers } from "./timers.js";
 
@@ -116,6 +117,7 @@ export class Scope {
   close(reason?: Error): void {
     if (this.closed) return;
     this.closed = true;
+    if (this.#queue) holders.delete(this.#queue);
     this.#running?.forEach((operation) => {
       calls.delete(operation);
       operation.stopped.set();

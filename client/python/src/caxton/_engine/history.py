@@ -21,8 +21,8 @@ _ENTRY_BYTES = 512
 
 
 class History:
-    def __init__(self, run_id: str) -> None:
-        self.run_id = run_id
+    def __init__(self, run_id: str, queue: str = "") -> None:
+        self.run_id, self.queue = run_id, queue
         self.entries: dict[str, Message] = {}
         self.reached: set[str] = set()
         # All outcomes up to this number are known.

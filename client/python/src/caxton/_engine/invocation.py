@@ -61,7 +61,7 @@ class Invocation:
         self.handler: object = None
         # Where the async steps of a blocking handler run.
         self.loop: asyncio.AbstractEventLoop | None = None
-        self.history = History(grant.run_id)
+        self.history = History(grant.run_id, grant.queue)
         self.journal = Journal(agent, subject, self.history)
         self.scheduler = scheduler = Scheduler(self.journal, self.history, host)
         self.lock, self.root, self.ended = scheduler.lock, scheduler.root, scheduler.ended
@@ -296,14 +296,15 @@ class Invocation:
         scope = self.scope()
         return scope if scope.owner or not self.framework_keys else self.framework_keys() or scope
 
-    def check_lease(self) -> None:
+    def stop_if_expired(self) -> bool:
         """After a pause of the process, the handler may wake before the I/O loop does."""
-        if time.monotonic() >= self.agent.expires:
+        if expired := time.monotonic() >= self.agent.expires:
             self.stop("the worker's lease has ended")
+        return expired
 
     def check(self, scope: Scope | None = None) -> None:
         scope = scope or self.scope()
-        self.check_lease()
+        self.stop_if_expired()
         if scope.closed or (self.ended.done and (scope.incomplete or not scope.owner)):
             raise scope.exit()
 

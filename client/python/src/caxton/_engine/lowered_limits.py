@@ -19,6 +19,7 @@ _VALID_SECONDS = 60
 
 class Replay(Protocol):
     deadline: float
+    task_queue: str
 
     def open_calls(self) -> int: ...
 
@@ -34,7 +35,7 @@ class _Evidence:
 
 _lock = threading.Lock()
 _holders: WeakSet[Replay] = WeakSet()
-_evidence: dict[str, _Evidence] = {}
+_evidence: dict[tuple[str, str], _Evidence] = {}
 
 
 def note_holder(replay: Replay) -> None:
@@ -44,32 +45,34 @@ def note_holder(replay: Replay) -> None:
 
 
 def note_begun(replay: Replay, key: str) -> None:
-    known = _evidence and _recent(contention.name_of(key))
+    known = _evidence and _recent(replay, name := contention.name_of(key))
     if known and replay.open_calls() > known.permits:
-        _evidence.pop(contention.name_of(key), None)
+        _evidence.pop((replay.task_queue, name), None)
 
 
 def note_futile_wait(replay: Replay, name: str) -> None:
-    now, known, calls = time.monotonic(), _recent(name), set(map(id, contention.calls.copy()))
+    now, known = time.monotonic(), _recent(replay, name)
+    calls = set(map(id, contention.calls.copy()))
     if not _is_alone(replay):
-        _evidence.pop(name, None)
+        _evidence.pop((replay.task_queue, name), None)
     elif not known or known.permits != replay.open_calls():
-        _evidence[name] = _Evidence(replay.open_calls(), now, now, calls)
+        _evidence[replay.task_queue, name] = _Evidence(replay.open_calls(), now, now, calls)
     elif known.calls.isdisjoint(calls):
         known.last = now
 
 
 def has_all_permits(replay: Replay, name: str) -> bool:
     """Whether successive replays have stalled with as many calls, and nobody has got more."""
-    if not (known := _recent(name)) or known.last - known.first < _EVIDENCE_SECONDS:
+    if not (known := _recent(replay, name)) or known.last - known.first < _EVIDENCE_SECONDS:
         return False
     return known.permits == replay.open_calls() and _is_alone(replay)
 
 
-def _recent(name: str) -> _Evidence | None:
-    if (known := _evidence.get(name)) and time.monotonic() - known.last > _VALID_SECONDS:
-        _evidence.pop(name, None)
-    return _evidence.get(name)
+def _recent(replay: Replay, name: str) -> _Evidence | None:
+    key = replay.task_queue, name
+    if (known := _evidence.get(key)) and time.monotonic() - known.last > _VALID_SECONDS:
+        _evidence.pop(key, None)
+    return _evidence.get(key)
 
 
 def _is_alone(replay: Replay) -> bool:

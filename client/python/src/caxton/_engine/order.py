@@ -70,6 +70,7 @@ class DeliveryQueue(Generic[T]):
     def __init__(self, history: History, prefix: str) -> None:
         self.open: set[T] = set()
         self.deadline = 0.0
+        self.task_queue = history.queue
         # The keys that were skipped although their branch may only have been slow.
         self.overtaken: set[str] = set()
         # The code is known to have seen another order than before.
@@ -276,7 +277,8 @@ class DeliveryQueue(Generic[T]):
         self._queued = not futile and contention.is_queued(missing.key, self._history, waited)
         if self._queued:
             self._contended = True
-            lowered_limits.note_holder(self)
+            if self.open:
+                lowered_limits.note_holder(self)
             self.deadline = time.monotonic() + _QUEUED_SECONDS
         return self._queued
 

@@ -94,7 +94,6 @@ class Tries:
         detached: bool = False,
     ) -> Any:
         """Runs one try. A `detached` one is left behind when the operation is stopped."""
-        live.check_lease()
         with live.lock:
             if operation.stopped.done:
                 raise Dropped
@@ -230,9 +229,14 @@ async def _inside(
     handled = sys.exc_info()[1]
     scope.activity.in_call = True
     detours = scope.activity.detours = Detours(live, scope)
+
+    def check_lease() -> None:
+        if live.stop_if_expired():
+            raise scope.exit()
+
     with live.inside(scope):
         try:
-            result = await invoke(function, *args, on_job=canceller.add_job)
+            result = await invoke(function, *args, on_job=canceller.add_job, before=check_lease)
             scope.succeeded = not scope.closed
             return result
         except HandlerExit:

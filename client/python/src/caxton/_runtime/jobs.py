@@ -101,17 +101,23 @@ def is_async(function: Any) -> bool:
 
 
 async def invoke(
-    function: Callable[..., Any], *args: Any, on_job: Callable[[Job[Any]], object] = id
+    function: Callable[..., Any],
+    *args: Any,
+    on_job: Callable[[Job[Any]], object] = id,
+    before: Callable[[], object] = lambda: None,
 ) -> Any:
-    """Calls user code, which may block or return an awaitable."""
+    """Calls user code, which may block or return an awaitable. `before` runs on the same thread."""
 
     async def call() -> Any:
+        before()
         return function(*args)
 
     async def finish() -> Any:
+        before()
         return await result
 
     if is_blocking() or is_async(function):
+        before()
         result = function(*args)
     else:
         on_job(job := spawn_thread(call()))
