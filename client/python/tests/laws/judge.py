@@ -190,8 +190,9 @@ def no_repeats(run):
 def _was_abandoned(run, node, start):
     """A handler's end stops its steps, and the effects that wait for nested operations."""
     ended = any(pass_of(e) == pass_of(start) for e in run.find("raise"))
-    raced = any(node in each["of"] for _, each in run.having("any"))
-    # The step of a race is stopped too, but its code need not notice that.
+    steps = [step for key, step in run.having("step") if f"{start['key']}/".startswith(f"{key}/")]
+    raced = any(step in each["of"] for step in steps for _, each in run.having("any"))
+    # The step of a race is stopped too, with its inner steps, but their code need not notice that.
     if ended and raced and node["op"] == "step":
         return (
             any(start["at"] < e["at"] < run.end(start)["at"] for e in run.find("raise"))

@@ -112,9 +112,13 @@ def pause_holds(run):
             asks, starts = run.find("ask", key), run.find("start", key)
             if starts and not asks[0]["scope"] and begin < asks[0]["at"] < starts[0]["at"] < end:
                 yield "effect in a paused run", f"{key} @{starts[0]['at']}"
+    # A restored cluster's fences begin at its time in microseconds. Lower ones were granted before.
+    restored = max(
+        (1000 * each.ms for each in run.faults if each.kind == "safe_restore"), default=0
+    )
     for fault in run.faults:
         if fault.kind == "held" and any(
-            fault.begin < e["at"] < fault.end for e in run.find("pass")
+            fault.begin < e["at"] < fault.end and e["fence"] > restored for e in run.find("pass")
         ):
             yield "pass in a paused cluster", f"after @{fault.begin}"
 
