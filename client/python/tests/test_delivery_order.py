@@ -39,6 +39,24 @@ def test_a_replay_notices_a_late_branch_that_only_the_second_outcome_overtakes(m
     assert queue.reordered and queue.overtaken == {"late"}
 
 
+def test_a_replay_notices_a_late_branch_that_a_later_operation_passes(monkeypatch):
+    monkeypatch.setattr("caxton._engine.order._PATIENCE_SECONDS", 0)
+    history, turns = History("run"), {"first": 1, "late": 1, "last": 3}
+    entries = [
+        pb.RecordedEffect(key=key, outcome=n, state=pb.EFFECT_STATE_DONE, origin={"turn": turn})
+        for n, (key, turn) in enumerate(turns.items(), 1)
+    ]
+    history.load(entries, 3)
+    queue = DeliveryQueue(history, "")
+    for ticket in map(Ticket, ["first", "last"]):
+        ticket.kind, ticket.ready = pb.ENTRY_KIND_EFFECT, True
+        queue.add(ticket, expected=True)
+        queue.settle(ticket, history.entries[ticket.key].outcome)
+        assert queue.next(lambda: 1) is ticket
+
+    assert queue.overtaken == {"late"}
+
+
 def test_a_removed_operation_does_not_start_the_loser_of_a_later_race(monkeypatch):
     monkeypatch.setattr("caxton._engine.order._PATIENCE_SECONDS", 0)
     history, outcomes = History("run"), {"first": 1, "removed": 2, "winner": 3}

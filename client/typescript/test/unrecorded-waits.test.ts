@@ -84,6 +84,27 @@ cases(0, {
     assert.deepEqual(result, [0, 1, 2]);
   },
 
+  async "long: a replay notices a late branch that a later operation passes"({ call }) {
+    let passes = 0;
+    const result = await call(async (run) => {
+      passes++;
+      const seen: number[] = [];
+      const gates = [gate(), gate(), gate()];
+      await Promise.all(
+        ["first", "late", "last"].map(async (key, i) => {
+          if (key === "late" && passes === 2) await gates[2]!.opened;
+          if (key === "last") await gates[passes === 2 ? 0 : 1]!.opened;
+          await run.step(key, () => gates[i - 1]?.opened);
+          seen.push(i);
+          gates[i]!.open();
+        }),
+      );
+      replay(run);
+      return seen;
+    });
+    assert.deepEqual(result, [0, 1, 2]);
+  },
+
   async "long: replays give up their order only if a shared limit is lower"({ submit }) {
     for (const limit of [4, 2]) {
       const waiting: (() => void)[] = [];

@@ -363,6 +363,9 @@ export class DeliveryQueue<T extends Ticket> {
         const hindered = this.#contended || late.origin.lagMillis > 0;
         this.#reordered ||= hindered;
         if (hindered || !this.#holdsPermit(late.key)) (this.overtaken ??= new Set()).add(late.key);
+      } else if (!this.begun.has(late.key)) {
+        // The head may have followed it by coincidence, so its branch can still arrive.
+        (this.overtaken ??= new Set()).add(late.key);
       }
       this.#deferred!.pop();
       this.#endWait();

@@ -299,6 +299,8 @@ class Invocation:
     def stop_if_expired(self) -> bool:
         """After a pause of the process, the handler may wake before the I/O loop does."""
         if expired := time.monotonic() >= self.agent.expires:
+            if not self.ended.done:
+                log.warning("run %s stops because the worker's lease has ended", self.grant.task_id)
             self.stop("the worker's lease has ended")
         return expired
 

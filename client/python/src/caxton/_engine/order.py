@@ -355,6 +355,9 @@ class DeliveryQueue(Generic[T]):
                 self.reordered |= hindered
                 if hindered or not self._holds_permit(late):
                     self.overtaken.add(key)
+            elif key not in self._begun:
+                # The head may have followed it by coincidence, so its branch can still arrive.
+                self.overtaken.add(key)
             heapq.heappop(self._deferred)
             self._end_wait()
         return False

@@ -113,7 +113,12 @@ async def invoke(
         return function(*args)
 
     async def finish() -> Any:
-        before()
+        try:
+            before()
+        except BaseException:
+            if inspect.iscoroutine(result):
+                result.close()
+            raise
         return await result
 
     if is_blocking() or is_async(function):
