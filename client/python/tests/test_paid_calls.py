@@ -421,3 +421,29 @@ async def test_no_call_begins_if_the_lease_ends_after_its_intent(app, monkeypatc
     async with app.worker():
         await pay.call()
     assert paid == [2]
+
+
+async def test_no_coroutine_begins_if_the_lease_ends_after_its_creation(app, monkeypatch):
+    paid, freezes, once = [], [], Tries.once
+
+    async def spy(tries, live, *args):
+        with monkeypatch.context() as patch:
+            freezes.append(lambda: patch.setattr(live.agent, "expires", 0))
+            return await once(tries, live, *args)
+
+    async def send(call):
+        paid.append(call.number)
+
+    def create(call):
+        if call.number == 1:
+            freezes[0]()
+        return send(call)
+
+    @app.task(backoff=0)
+    async def pay(run: Run):
+        await run.effect("pay", create)
+
+    monkeypatch.setattr(Tries, "once", spy)
+    async with app.worker():
+        await pay.call()
+    assert paid == [2]

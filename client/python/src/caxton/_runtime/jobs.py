@@ -130,7 +130,7 @@ async def invoke(
     if not inspect.isawaitable(result):
         return result
     if not is_blocking():
-        return await result
+        return await (result if is_async(function) else finish())
     # Clients keep connections that belong to one loop, so all async code should share it.
     if (loop := worker_loop.get() or handler_loop()) is asyncio._get_running_loop():
         return await spawn_thread(in_thread(asyncio.run, finish()))
