@@ -275,10 +275,11 @@ export class Effect {
   async #attempt(number: number, settled = ""): Promise<void> {
     const { live, operation, body } = this;
     const { probe } = live;
-    if (operation.displaces) {
-      live.replayAgain(`'${operation.displaces}' was not reached in time`, operation.scope);
+    const recorded = operation.scope.queue.displacedBy(operation);
+    if (recorded) {
+      live.replayAgain(`'${recorded}' was not reached in time`, operation.scope);
       throw new FinalFailure(
-        `a replay began effect '${this.#key}' in place of the recorded '${operation.displaces}'. ` +
+        `a replay began effect '${this.#key}' in place of the recorded '${recorded}'. ` +
           "A clock or a shared limiter must not decide which effect runs: choose before you wait for the limiter, and use run.sleep for deadlines. " +
           "If the code has changed, put the change behind run.version",
       );

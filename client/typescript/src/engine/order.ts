@@ -5,6 +5,7 @@ import { now } from "../time.js";
 import { isQueued, nameOf, noteBegun, watch } from "./contention.js";
 import type { Entry, History } from "./history.js";
 import * as loweredLimits from "./lowered-limits.js";
+import { PassedBranches } from "./passed-branches.js";
 
 // How long a replay waits for a recorded operation whose branch may be behind a lock or a timer.
 const PATIENCE_MILLIS = 5000;
@@ -65,17 +66,21 @@ export class DeliveryQueue<T extends Ticket> {
   #lowered?: string;
   /** The code is reacting to its start or to an outcome. */
   reacting: boolean;
+  /** The number of undecided races. */
+  races = 0;
   // Both lists have their first element at the end.
   readonly #expected: Entry[];
   readonly #settled: [number, T][] = [];
   readonly #held: T[] = [];
   /** The skipped entries that can still be in time, each with the start of the wait for it. */
   #deferred?: [Entry, number][];
+  #passed?: PassedBranches;
   #inserted?: Set<T>;
   /** The waits that began beside inserted calls. They compete with those, but delay nothing. */
   #added?: Set<T>;
   #replaying: boolean;
   #patience: number;
+  #patienceMax = PATIENCE_MILLIS;
   #position = 0;
   #race?: { turn: number; losers: number[] };
   #behindSince = 0;
@@ -122,12 +127,20 @@ export class DeliveryQueue<T extends Ticket> {
 
   limitPatience(millis: number): void {
     this.#patience = Math.min(this.#patience, millis);
+    this.#patienceMax = millis;
   }
 
   add(ticket: T): void {
+    if (!this.open.size) this.#passed?.joinIfBegun(this.begun);
     this.open.add(ticket);
     this.begun.add(ticket.key);
     const known = this.history.entries.get(ticket.key)?.origin;
+    if (known && this.#passed) {
+      const { outcome } = this.history.known(ticket.key);
+      // It was waiting for an outcome, and not for a limiter.
+      if (this.reacting && (!outcome || outcome > this.#position)) this.#passed.discard(ticket.key);
+      this.#passed.began(known.turn);
+    }
     if (known?.insertedAt) return this.#insert(ticket, known.turn, known.insertedAt);
     ticket.origin.turn = this.#position + 1;
     ticket.origin.scopeLength = this.prefix.length;
@@ -171,7 +184,16 @@ export class DeliveryQueue<T extends Ticket> {
       this.marker ??= key;
   }
 
+  /** Returns the recorded effect instead of which a replay has chosen this one. */
+  displacedBy({ displaces, key, origin }: T): string | undefined {
+    if (displaces || this.history.entries.has(key)) return displaces;
+    return this.#passed?.rival(origin.turn, () =>
+      this.history.begunIn("").filter((each) => !this.begun.has(each.key)),
+    );
+  }
+
   raceDecided(): void {
+    this.#passed?.join();
     if (this.#replaying && !this.#held.length)
       this.#race = { turn: this.#position + 1, losers: this.#settled.map(([number]) => number) };
   }
@@ -217,7 +239,7 @@ export class DeliveryQueue<T extends Ticket> {
     // If the code has passed it, a step without an entry may be an old loser, and not new.
     const began = this.history.known(head.key).origin.turn;
     const passed = (entry?: Entry) => entry && entry.outcome > 0 && entry.outcome < began;
-    if (this.#held.length && passed(missing)) while (passed(this.#missing())) this.#expected.pop();
+    if (this.#held.length && passed(missing)) while (passed(this.#missing())) this.#pass(head);
     else if (this.#held.length) this.#admit(true);
     else if (outsideWait && this.#overtakes(head, missing) && this.#isQueued(missing))
       return Stall.BEHIND;
@@ -233,6 +255,10 @@ export class DeliveryQueue<T extends Ticket> {
       .sort((a, b) => a.number! - b.number!);
     if (!first) return this.#admit(true);
     const missing = this.#missing();
+    // The inserted operation may be the loser of a race, which left no entry.
+    if (this.races && first.kind !== pb.EntryKind.VALUE)
+      for (const each of [missing, this.#settled.at(-1)![1]])
+        if (each && !each.origin.insertedAt) this.#notePassed(each.key, each.origin.turn);
     const earlier =
       missing?.origin.turn === turn &&
       missing.origin.insertedAt &&
@@ -299,7 +325,9 @@ export class DeliveryQueue<T extends Ticket> {
       this.#patience = 0;
       return false;
     }
-    this.deadline ||= now() + this.#patience + 1.5 * missing.origin.lagMillis;
+    // A race looks sequential in the history if its loser left no entry.
+    const patience = this.races && this.#held.length ? this.#patienceMax : this.#patience;
+    this.deadline ||= now() + patience + 1.5 * missing.origin.lagMillis;
     if (now() < this.deadline) {
       if (this.open.size) loweredLimits.holders.add(this);
       return true;
@@ -334,10 +362,20 @@ export class DeliveryQueue<T extends Ticket> {
     return this.history.known(head.key).origin.turn <= outcome && outcome < head.number!;
   }
 
+  #pass(head: T): void {
+    const { key, outcome } = this.#expected.pop()!;
+    const { turn, lagMillis } = this.history.known(head.key).origin;
+    if (turn <= outcome || lagMillis || this.races) this.#notePassed(key, outcome);
+  }
+
+  #notePassed(key: string, turn: number): void {
+    if (!this.prefix) (this.#passed ??= new PassedBranches()).add(key, turn);
+  }
+
   #skip(head: T, number: number, doubtful: boolean): void {
     const deferred = this.#deferred?.length;
     for (let missing; (missing = this.#missing()) && missing.origin.turn <= number;) {
-      this.#expected.pop();
+      this.#pass(head);
       if (doubtful && missing.outcome > head.number!) {
         watch(missing.key);
         (this.#deferred ??= []).push([missing, this.#behindSince || now()]);
@@ -396,6 +434,7 @@ export class DeliveryQueue<T extends Ticket> {
   #take(ticket: T, inOrder: boolean): T | Stall {
     if (ticket.number! > this.history.seen) return Stall.GAP;
     if (!ticket.ready) return Stall.LOADING;
+    if (inOrder && ticket.number! > this.#position) this.#passed?.arrivedInTime(ticket.key);
     if (inOrder) this.#position = Math.max(this.#position, this.#settled.pop()![0]);
     if (ticket.kind === pb.EntryKind.SIGNAL)
       this.lastSignal = Math.max(this.lastSignal, ticket.number!);

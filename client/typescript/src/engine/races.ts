@@ -134,6 +134,7 @@ function follow(scope: Scope, members: unknown[], race: Promise<unknown>): Promi
     .filter(isPlainPromise)
     .map((each) => interests.get(each) ?? trackBranch(scope, each));
   const count = (change: number) => {
+    scope.queue.races += change;
     for (const interest of entered) {
       interest.races = (interest.races ?? 0) + change;
       interest.missed = false;

@@ -219,11 +219,13 @@ class Effect:
         """Rejects a call that a replay has chosen instead of a recorded one."""
         live, operation = self.live, self.operation
         live.check_choice(operation)
-        if operation.displaces and not operation.scope.may_be_ahead():
-            live.replay_again(operation.scope, f"'{operation.displaces}' was not reached in time")
+        with live.lock:
+            recorded = operation.scope.displaced_by(operation)
+        if recorded:
+            live.replay_again(operation.scope, f"'{recorded}' was not reached in time")
             raise FinalFailure(
                 f"a replay began effect '{self._key}' in place of the recorded "
-                f"'{operation.displaces}'. A clock or a shared limiter must not decide which "
+                f"'{recorded}'. A clock or a shared limiter must not decide which "
                 "effect runs: choose before you wait for the limiter, and use run.sleep for "
                 "deadlines. If the code has changed, put the change behind run.version"
             )

@@ -378,6 +378,8 @@ class Invocation:
             operation = self.scheduler.operations[key] = Operation(scope, key, kind)
             self.history.reached.add(key)
             scope.queue.add(operation, expected=bool(scope.owner) or not self.framework_keys)
+            if scope.queue.passed and not scope.owner and "caxton-" not in key:
+                scope.queue.passed.began(scope.branch(), self.history.entries.get(key))
             if (started := branch_site.get()) or current_scope.get() is not scope:
                 operation.origin.site = call_site()
                 operation.origin.site_is_complete = bool(started)

@@ -143,6 +143,8 @@ async def observe(
         exit = scope.exit()
         await wait_for_tools(live, scope, operation)
         raise exit
+    if scope.queue.passed:
+        scope.queue.passed.observer = scope.branch()
     if live.observer:
         live.observer.observed(operation)
 

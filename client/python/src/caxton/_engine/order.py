@@ -4,12 +4,13 @@ import heapq
 import itertools
 import time
 from collections import deque
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from enum import Enum, auto
 from typing import Generic, TypeVar
 
 from caxton._engine import contention, lowered_limits
 from caxton._engine.history import History
+from caxton._engine.passed_branches import PassedBranches
 from caxton._protocol import Message, pb
 from caxton._runtime import Promise
 
@@ -73,6 +74,7 @@ class DeliveryQueue(Generic[T]):
         self.task_queue = history.queue
         # The keys that were skipped although their branch may only have been slow.
         self.overtaken: set[str] = set()
+        self.passed = PassedBranches()
         # The code is known to have seen another order than before.
         self.reordered = False
         # The name of the operations whose limiter is too small for the recorded order.
@@ -116,6 +118,9 @@ class DeliveryQueue(Generic[T]):
             ticket.origin = known.origin
             (self._added if is_wait else self._inserted).add(ticket)
             return
+        if known and self.passed and self.reacting and not 0 < known.outcome < self.position:
+            # It was waiting for an outcome, and not for a limiter.
+            self.passed.discard(ticket.key)
         lag = 0 if self.reacting else 1 + int(1000 * (time.monotonic() - self._since))
         ticket.origin = pb.Origin(
             turn=self.position + 1 if expected else 0,
@@ -146,6 +151,17 @@ class DeliveryQueue(Generic[T]):
         if self._lowered is None:
             return False
         return self.reordered or self._lowered == contention.name_of(key)
+
+    def rival(self, effect: T) -> str:
+        """Returns the recorded effect that this one may replace because a branch was passed."""
+
+        def unreached() -> Iterator[Message]:
+            for each in self._history.begun_in(""):
+                if each.key not in self._begun and (effect.origin.site or not each.origin.site):
+                    yield each
+
+        is_new = effect.key not in self._history.entries
+        return self.passed.rival(effect.origin.turn, unreached()) if is_new else ""
 
     def has_begun(self, key: str) -> bool:
         return key in self._begun
@@ -219,9 +235,10 @@ class DeliveryQueue(Generic[T]):
             return Stall.CHANGED
         began = self._history.entries[head.key].origin.turn
         if self._held and 0 < missing.outcome < began:
+            doubtful = bool(outside_wait())
             # The code has passed these. A step without an entry may be an old loser, and not new.
             while (missing := self.missing()) and 0 < missing.outcome < began:
-                self._expected.popleft()
+                self._pass(doubtful)
         elif self._held:
             self._admit(inserted=True)
         elif (self._overtakes(head, missing) and outside_wait() and self._is_queued(missing)) or (
@@ -248,6 +265,12 @@ class DeliveryQueue(Generic[T]):
             and self._is_behind(missing, outside_wait)
         ):
             return Stall.BEHIND
+        # The inserted operation may be the loser of a race, which left no entry.
+        if first.kind != pb.ENTRY_KIND_VALUE:
+            if missing and outside_wait():
+                self.passed.add(missing.key, missing.origin.turn)
+            if (head := self._heap[0][2]) not in self._inserted and head not in self._added:
+                self.passed.add(head.key, head.origin.turn)
         return self._take(first, in_order=False)
 
     def missing(self) -> Message | None:
@@ -317,7 +340,10 @@ class DeliveryQueue(Generic[T]):
             self._lowered, self._patience = name, 0
             return False
         lag = min(longest, 1.5 * missing.origin.lag_millis / 1000)
-        self.deadline = self.deadline or time.monotonic() + self._patience + lag
+        # A race looks sequential in the history if its loser left no entry.
+        branched = any(each.origin.site for each in self._held)
+        patience = _PATIENCE_SECONDS if branched else self._patience
+        self.deadline = self.deadline or time.monotonic() + patience + lag
         if time.monotonic() < self.deadline:
             if self.open:
                 lowered_limits.note_holder(self)
@@ -329,9 +355,14 @@ class DeliveryQueue(Generic[T]):
         self._patience = 0
         return False
 
+    def _pass(self, doubtful: bool) -> None:
+        missing = self._expected.popleft()
+        if doubtful:
+            self.passed.add(missing.key, missing.outcome)
+
     def _skip(self, head: T, number: int, doubtful: bool) -> None:
         while (missing := self.missing()) and missing.origin.turn <= number:
-            self._expected.popleft()
+            self._pass(doubtful)
             if doubtful and missing.outcome > head.number:
                 self._waited(missing)
                 heapq.heappush(self._deferred, (missing.outcome, missing.key, self._behind_since))
@@ -384,6 +415,8 @@ class DeliveryQueue(Generic[T]):
             return Stall.LOADING
         if in_order:
             heapq.heappop(self._heap)
+            if self.passed and ticket.number > self.position:
+                self.passed.arrived_in_time(ticket.key)
             self.position = max(self.position, ticket.number)
         if ticket.kind == pb.ENTRY_KIND_SIGNAL:
             self.last_signal = max(self.last_signal, ticket.number)

@@ -12,6 +12,7 @@ from functools import cached_property
 from typing import Any, Protocol
 
 from caxton._engine.activity import Activity
+from caxton._engine.call_sites import branch_site
 from caxton._engine.history import History
 from caxton._engine.keys import KeySpace
 from caxton._engine.order import DeliveryQueue, Ticket
@@ -99,6 +100,18 @@ class Scope(KeySpace):
         """Threads take a lock in any order, so one of them can be ahead without any divergence."""
         joins_them = threading.get_ident() == self.activity.first_thread
         return self.activity.has_threads() and not (joins_them and self.queue.reordered)
+
+    def branch(self) -> int:
+        """Identifies the code that started the calling task or thread. It is 0 for the scope."""
+        return branch_site.get() or int(current_scope.get() is not self)
+
+    def displaced_by(self, effect: Operation) -> str:
+        """Returns the recorded effect instead of which a replay has chosen this one."""
+        if effect.displaces and not self.may_be_ahead():
+            return effect.displaces
+        if not self.queue.passed or (effect.origin.site and self.activity.has_threads()):
+            return ""
+        return self.queue.rival(effect)
 
     def has_joined_threads(self) -> bool:
         """Whether the calling thread has begun the only operation, after those of its threads."""

@@ -162,6 +162,7 @@ class ConcurrentHandlersTest extends WorkflowTestBase {
   @Test
   @Tag("long")
   void shouldRejectAnEffectThatFollowsFromOvertakingALateBranch() throws Exception {
+    var permit = new Semaphore(0);
     var handle =
         start(
             (run, input) -> {
@@ -173,7 +174,8 @@ class ConcurrentHandlersTest extends WorkflowTestBase {
               Thread.startVirtualThread(
                   () -> {
                     if (replays) {
-                      new Semaphore(0).acquireUninterruptibly();
+                      permit.acquireUninterruptibly();
+                      return;
                     }
                     run.step("late", String.class, () -> begun.complete("") + gate.get());
                     winner.complete("late");
@@ -188,6 +190,7 @@ class ConcurrentHandlersTest extends WorkflowTestBase {
             });
     assertThatThrownBy(() -> handle.result(PATIENCE))
         .hasMessageContaining("in place of the recorded 'pay-late'");
+    permit.release(100);
     assertThat(calls).containsExactly("late");
   }
 

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -89,6 +90,9 @@ final class DeliveryQueue {
     expected.began(operation);
     expiredWaits.began();
     RecordedEffect known = history.entries.get(operation.key);
+    if (Thread.currentThread().equals(operation.scope.main)) {
+      expected.passed.handlerBegan(known == null ? 0 : known.getOrigin().getTurn());
+    }
     if (replaying
         && known == null
         && operation.kind == EntryKind.ENTRY_KIND_EFFECT
@@ -273,7 +277,29 @@ final class DeliveryQueue {
   }
 
   /** Rejects a new effect that another order of outcomes has chosen instead of a recorded one. */
-  void beforeInsertedEffect(Operation effect) {
+  void beforeNewEffect(Operation effect) {
+    if (effect.scope.isRoot() && effect.origin.getSite() == 0) {
+      Optional<RecordedEffect> rival = expected.passed.rival(effect.origin.getTurn());
+      if (rival.isPresent()) {
+        FinalFailure failure = replaced(rival.get(), effect);
+        effect.scope.live.replayIfAllowed(effect.scope, failure.getMessage());
+        throw failure;
+      }
+    }
+    if (effect.origin.getInsertedAt() > 0) {
+      beforeInsertedEffect(effect);
+    }
+  }
+
+  private static FinalFailure replaced(RecordedEffect recorded, Operation effect) {
+    return new FinalFailure(
+        ("a replay began effect '%s' in place of the recorded '%s'. Take a limiter's permit"
+                + " inside the step or effect, and put changes to concurrent code behind"
+                + " run.version")
+            .formatted(effect.key, recorded.getKey()));
+  }
+
+  private void beforeInsertedEffect(Operation effect) {
     // A timeout has expired while a call that new code added was running.
     boolean timedOut =
         expiredWaits.joined
@@ -284,11 +310,7 @@ final class DeliveryQueue {
     if (effect.caller == null || effect.scope.main.equals(effect.caller)) {
       for (RecordedEffect each : expected.missingEffects()) {
         if (expected.reordered || timedOut || losers.contains(each.getOrigin().getTurn() - 1)) {
-          throw new FinalFailure(
-              ("a replay began effect '%s' in place of the recorded '%s'. Take a limiter's permit"
-                      + " inside the step or effect, and put changes to concurrent code behind"
-                      + " run.version")
-                  .formatted(effect.key, each.getKey()));
+          throw replaced(each, effect);
         }
       }
     }
@@ -329,8 +351,16 @@ final class DeliveryQueue {
     }
     if (inOrder) {
       pace.delivered(operation);
+      if (operation.number > position) {
+        expected.passed.arrivedInTime(operation.key);
+      }
       heap.remove();
       position = Math.max(position, operation.number);
+    } else if (operation.origin.getSite() != 0 && operation.kind != EntryKind.ENTRY_KIND_VALUE) {
+      // The inserted operation may be the loser of a race, which left no entry.
+      Stream.of(expected.missing(), history.entries.get(heap.element().operation.key))
+          .filter(each -> each != null && each.getOrigin().getInsertedAt() == 0)
+          .forEach(each -> expected.passed.add(each, each.getOrigin().getTurn()));
     }
     remove(operation);
     reacting = true;

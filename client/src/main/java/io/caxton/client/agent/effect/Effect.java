@@ -248,9 +248,7 @@ final class Effect {
     live.arguments.check(operation);
     synchronized (live.lock) {
       if (live.history.find(operation.key).isEmpty()) {
-        if (operation.origin.getInsertedAt() > 0) {
-          operation.scope.queue().beforeInsertedEffect(operation);
-        }
+        operation.scope.queue().beforeNewEffect(operation);
         live.substitutions.before(operation);
       }
     }

@@ -29,6 +29,8 @@ final class ExpectedOperations {
   /** The keys that were skipped although their thread may only have been slow. */
   final Set<String> overtaken = new HashSet<>();
 
+  final PassedBranches passed;
+
   /** The code is known to have seen another order than before. */
   boolean reordered;
 
@@ -68,6 +70,7 @@ final class ExpectedOperations {
     this.held = held;
     history = scope.live.history;
     activity = scope.activity;
+    passed = new PassedBranches(history);
     nestedPatienceMillis = scope.live.replays() > 0 ? PATIENCE_MILLIS : NESTED_PATIENCE_MILLIS;
     permitPatienceMillis = Math.min(PATIENCE_MILLIS, 1_000L * (1 + scope.live.replays()));
     expected = new ArrayDeque<>(history.begunIn(scope.prefix));
@@ -90,7 +93,8 @@ final class ExpectedOperations {
 
   void skipPassed(Operation head) {
     while (hasPassed(head)) {
-      expected.remove();
+      RecordedEffect skipped = expected.remove();
+      passed.add(skipped, skipped.getOutcome());
     }
     behindMillis = 0;
   }
@@ -216,6 +220,9 @@ final class ExpectedOperations {
         && (!onlyNested || mayBeNested(expected.peek()))) {
       RecordedEffect skipped = expected.remove();
       behindMillis = 0;
+      if (!onlyNested) {
+        passed.add(skipped, skipped.getOutcome());
+      }
       if (overlaps(head, skipped)) {
         overtaken.add(skipped.getKey());
         if (skipped.getOutcome() < head.number) {

@@ -1,0 +1,98 @@
+"""A limiter that holds up the winner of a race in a replay must not cause a second payment."""
+
+import asyncio
+import threading
+from concurrent import futures
+
+import pytest
+
+from caxton import RetryAfter, Run, RunFailed, SyncRun
+from caxton._engine import invocation, order
+
+# When the loser began and ended in the first pass, relative to the winner's payment.
+LOSERS = ["overlapping", "later", "unfinished"]
+REJECTED = "'pay-bob' in place of the recorded 'pay-ann'"
+
+
+@pytest.fixture(autouse=True)
+def impatient(monkeypatch):
+    monkeypatch.setattr(order, "_PATIENCE_SECONDS", 0.2)
+    monkeypatch.setattr(invocation, "_REPLAYS_MAX", 1)
+
+
+@pytest.mark.parametrize("loser", LOSERS)
+@pytest.mark.parametrize("slow_passes", [{2}, {2, 3}], ids=["once", "always"])
+@pytest.mark.parametrize("nested", [False, True])
+async def test_a_race_keeps_its_payee(app, loser, slow_passes, nested):
+    paid, passes, settled = [], [], asyncio.Event()
+
+    async def race(run):
+        async def ask(name):
+            if name == "ann" and len(passes) in slow_passes:
+                await asyncio.Event().wait()
+            if name == "bob" and loser == "later" and not settled.is_set():
+                await settled.wait()
+                await asyncio.sleep(0.01)
+            await run.step(name, settled.wait if name == "bob" else lambda: True)
+            return name
+
+        tasks = [asyncio.create_task(ask(name)) for name in ("ann", "bob")]
+        done, _ = await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
+        winner = done.pop().result()
+        if loser == "unfinished" and len(passes) == 1:
+            tasks[1].cancel()
+        if nested:
+            await run.step("log", lambda: None)
+        await run.effect(f"pay-{winner}", lambda _: paid.append(winner))
+        settled.set()
+        await asyncio.wait(tasks[1:])
+        return winner
+
+    @app.task(backoff=0)
+    async def buy(run: Run):
+        passes.append(run.attempt)
+        winner = await (asyncio.create_task(race(run)) if nested else race(run))
+        if len(passes) == 1:
+            raise RetryAfter(0)
+        return winner
+
+    async with app.worker():
+        if 3 in slow_passes or loser == "unfinished":
+            with pytest.raises(RunFailed, match=REJECTED):
+                await buy.call()
+        else:
+            assert await buy.call() == "ann"
+    assert paid == ["ann"]
+
+
+@pytest.mark.parametrize("loser", LOSERS[:2])
+async def test_a_race_of_threads_keeps_its_payee(app, loser):
+    paid, passes, settled = [], [], threading.Event()
+
+    @app.task(backoff=0)
+    def buy(run: SyncRun):
+        passes.append(permit := threading.Event())
+
+        def ask(name):
+            if name == "ann" and len(passes) == 2:
+                permit.wait()
+            if name == "bob" and loser == "later":
+                settled.wait()
+            run.step(name, settled.wait if name == "bob" else lambda: True)
+            return name
+
+        with futures.ThreadPoolExecutor(2) as pool:
+            try:
+                jobs = [pool.submit(ask, name) for name in ("ann", "bob")]
+                winner = next(futures.as_completed(jobs)).result()
+                run.effect(f"pay-{winner}", lambda _: paid.append(winner))
+            finally:
+                settled.set()
+                permit.set()
+        if len(passes) == 1:
+            raise RetryAfter(0)
+        return winner
+
+    async with app.worker():
+        assert await buy.call() == "ann"
+    assert paid == ["ann"]

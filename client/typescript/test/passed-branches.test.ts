@@ -1,0 +1,46 @@
+// A limiter that holds up the winner of a race in a replay must not cause a second payment.
+import assert from "node:assert/strict";
+import { type Run } from "caxton-sdk";
+import { cases, gate, replay } from "./serving.js";
+
+function purchase(loser: "overlapping" | "later" | "unfinished", paid: string[]) {
+  const settled = gate();
+  let passes = 0;
+  return async (run: Run) => {
+    const pass = ++passes;
+    const unfinished = pass === 1 && loser === "unfinished";
+    const branches = ["ann", "bob"].map(async (name) => {
+      if (name === "ann" ? pass === 2 : unfinished) await gate().opened;
+      if (name === "bob" && loser === "later") await settled.opened;
+      await run.step(name, () => (name === "bob" ? settled.opened : undefined));
+      return name;
+    });
+    const winner = await Promise.race(branches);
+    if (loser === "unfinished") await run.step("log", () => 0);
+    await run.effect(`pay-${winner}`, () => paid.push(winner));
+    settled.open();
+    if (!unfinished) await branches[1];
+    replay(run);
+    return winner;
+  };
+}
+
+cases(0, {
+  async "a race keeps its payee if the loser began after the payment"({ call }) {
+    const paid: string[] = [];
+    assert.equal(await call(purchase("later", paid)), "ann");
+    assert.deepEqual(paid, ["ann"]);
+  },
+
+  async "long: a race keeps its payee if the loser ended after the payment"({ call }) {
+    const paid: string[] = [];
+    assert.equal(await call(purchase("overlapping", paid)), "ann");
+    assert.deepEqual(paid, ["ann"]);
+  },
+
+  async "long: a loser without an entry is not paid"({ call }) {
+    const paid: string[] = [];
+    await assert.rejects(call(purchase("unfinished", paid)), /in place of the recorded 'pay-ann'/);
+    assert.deepEqual(paid, ["ann"]);
+  },
+});
