@@ -65,6 +65,44 @@ async def test_a_race_keeps_its_payee(app, loser, slow_passes, nested):
     assert paid == ["ann"]
 
 
+@pytest.mark.parametrize("how", ["child", "step", "branch"])
+async def test_other_ways_to_pay_keep_their_payee(app, how):
+    paid, passes, settled = [], [], asyncio.Event()
+
+    async def pay(run: Run, name: str):
+        await run.effect(f"pay-{name}", lambda _: paid.append(name))
+        settled.set()
+
+    child = app.task(pay)
+
+    @app.task(backoff=0)
+    async def buy(run: Run):
+        passes.append(found := [])
+
+        async def ask(name):
+            if name == "ann" and len(passes) == 2:
+                await asyncio.Event().wait()
+            await run.step(name, settled.wait if name == "bob" else lambda: True)
+            found.append(name)
+            if how == "branch" and found == [name]:
+                await pay(run, name)
+
+        tasks = [asyncio.create_task(ask(name)) for name in ("ann", "bob")]
+        done, _ = await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
+        done.pop().result()
+        if how == "child":
+            await run.call(f"buy-{found[0]}", child, found[0])
+        elif how == "step":
+            await run.step(f"buy-{found[0]}", pay, run, found[0])
+        await asyncio.gather(*tasks)
+        if len(passes) == 1:
+            raise RetryAfter(0)
+
+    async with app.worker():
+        await buy.call()
+    assert paid == ["ann"]
+
+
 @pytest.mark.parametrize("loser", LOSERS[:2])
 async def test_a_race_of_threads_keeps_its_payee(app, loser):
     paid, passes, settled = [], [], threading.Event()

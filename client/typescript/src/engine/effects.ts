@@ -22,6 +22,7 @@ import { newToken } from "./journal.js";
 import { ABORTED } from "./keys.js";
 import { checkNotMoved } from "./lost-context.js";
 import { Aborted, Dropped } from "./operations.js";
+import { replaced } from "./passed-branches.js";
 import { backOff, untilAccepted } from "./pauses.js";
 import { failed, ResultType, type Stored, UNUSABLE, write } from "./results.js";
 import { Operation } from "./scope.js";
@@ -275,14 +276,10 @@ export class Effect {
   async #attempt(number: number, settled = ""): Promise<void> {
     const { live, operation, body } = this;
     const { probe } = live;
-    const recorded = operation.scope.queue.displacedBy(operation);
-    if (recorded) {
-      live.replayAgain(`'${recorded}' was not reached in time`, operation.scope);
-      throw new FinalFailure(
-        `a replay began effect '${this.#key}' in place of the recorded '${recorded}'. ` +
-          "A clock or a shared limiter must not decide which effect runs: choose before you wait for the limiter, and use run.sleep for deadlines. " +
-          "If the code has changed, put the change behind run.version",
-      );
+    live.checkPassedBranches(operation);
+    if (operation.displaces) {
+      live.replayAgain(`'${operation.displaces}' was not reached in time`, operation.scope);
+      throw replaced(operation.displaces, this.#key);
     }
     live.checkTimeFor(operation, this.options.holdFor === undefined ? undefined : Infinity);
     const item = { token: this.#token, begin: { number, settled, charges: this.#charges } };

@@ -9,6 +9,7 @@ import { noteCallSite } from "./call-sites.js";
 import type { EffectCall } from "./effect-call.js";
 import { History } from "./history.js";
 import { type Agent, type Item, Journal } from "./journal.js";
+import { replaced } from "./passed-branches.js";
 import { escape, KEY_CHARACTERS_MAX, kindName } from "./keys.js";
 import { StrayOperation } from "./lost-context.js";
 import { OutputWriter } from "./output.js";
@@ -300,6 +301,7 @@ export class Invocation {
     this.scheduler.operations.set(key, operation);
     this.history.reached.add(key);
     scope.queue.add(operation);
+    if (kind === pb.EntryKind.CHILD) this.checkPassedBranches(operation);
     const outer = scope.owner?.origin;
     if (outer) operation.origin.outerTurn = outer.outerTurn || outer.turn;
     if (kind === pb.EntryKind.EFFECT || kind === pb.EntryKind.CHILD) {
@@ -309,6 +311,18 @@ export class Invocation {
     this.scheduler.advance(scope);
     this.probe?.began(operation, item);
     return operation;
+  }
+
+  checkPassedBranches(call: Operation): void {
+    const { passed } = this.root.queue;
+    if (!passed || this.history.entries.has(call.key)) return;
+    let outer = call;
+    while (outer.scope.owner) outer = outer.scope.owner;
+    const recorded = !this.history.entries.has(outer.key) && passed.rival(outer.origin.turn);
+    if (!recorded) return;
+    this.replayAgain(`'${recorded}' was not reached in time`, call.scope);
+    if (passed.joined) throw this.fail(replaced(recorded, outer.key), call.scope);
+    passed.tolerant = true;
   }
 
   #warnDropped(action: string): void {

@@ -13,6 +13,8 @@ const SEQUENTIAL_PATIENCE_MILLIS = 100;
 const QUEUED_MILLIS = 1000;
 const HOLDING_MILLIS = 15_000;
 const INSERTED_MILLIS = 60_000;
+
+let count = 0;
 const LAG_MILLIS_MAX = 2 ** 30;
 
 /** An operation's place in the order. */
@@ -53,6 +55,9 @@ export enum Stall {
 export class DeliveryQueue<T extends Ticket> {
   readonly open = new Set<T>();
   readonly begun = new Set<string>();
+  readonly number = ++count;
+  /** The key for which the replay is behind. */
+  awaited = "";
   deadline = 0;
   /** The last signal that was taken. A wait that new code has added can put it beyond `position`. */
   lastSignal = 0;
@@ -74,7 +79,7 @@ export class DeliveryQueue<T extends Ticket> {
   readonly #held: T[] = [];
   /** The skipped entries that can still be in time, each with the start of the wait for it. */
   #deferred?: [Entry, number][];
-  #passed?: PassedBranches;
+  passed?: PassedBranches;
   #inserted?: Set<T>;
   /** The waits that began beside inserted calls. They compete with those, but delay nothing. */
   #added?: Set<T>;
@@ -131,15 +136,15 @@ export class DeliveryQueue<T extends Ticket> {
   }
 
   add(ticket: T): void {
-    if (!this.open.size) this.#passed?.joinIfBegun(this.begun);
+    if (!this.open.size && this.reacting) this.passed?.joinIfBegun();
     this.open.add(ticket);
     this.begun.add(ticket.key);
     const known = this.history.entries.get(ticket.key)?.origin;
-    if (known && this.#passed) {
+    if (known && this.passed) {
       const { outcome } = this.history.known(ticket.key);
       // It was waiting for an outcome, and not for a limiter.
-      if (this.reacting && (!outcome || outcome > this.#position)) this.#passed.discard(ticket.key);
-      this.#passed.began(known.turn);
+      if (this.reacting && (!outcome || outcome > this.#position)) this.passed.discard(ticket.key);
+      this.passed.began(this.history.known(ticket.key));
     }
     if (known?.insertedAt) return this.#insert(ticket, known.turn, known.insertedAt);
     ticket.origin.turn = this.#position + 1;
@@ -184,16 +189,8 @@ export class DeliveryQueue<T extends Ticket> {
       this.marker ??= key;
   }
 
-  /** Returns the recorded effect instead of which a replay has chosen this one. */
-  displacedBy({ displaces, key, origin }: T): string | undefined {
-    if (displaces || this.history.entries.has(key)) return displaces;
-    return this.#passed?.rival(origin.turn, () =>
-      this.history.begunIn("").filter((each) => !this.begun.has(each.key)),
-    );
-  }
-
   raceDecided(): void {
-    this.#passed?.join();
+    this.passed?.join();
     if (this.#replaying && !this.#held.length)
       this.#race = { turn: this.#position + 1, losers: this.#settled.map(([number]) => number) };
   }
@@ -317,6 +314,7 @@ export class DeliveryQueue<T extends Ticket> {
 
   #isBehind(missing: Entry): boolean {
     this.#behindSince ||= now();
+    this.awaited = missing.key;
     watch(missing.key);
     if (!this.#patience) return false;
     const name = nameOf(missing.key);
@@ -340,6 +338,7 @@ export class DeliveryQueue<T extends Ticket> {
   }
 
   #isQueued({ key }: Entry): boolean {
+    this.awaited = key;
     const waited = now() - this.#behindSince;
     const futile = (this.#reordered || waited > HOLDING_MILLIS) && this.#holdsPermit(key);
     this.#queued = !futile && !this.isHopeless(key) && isQueued(key, this.history, waited);
@@ -369,7 +368,7 @@ export class DeliveryQueue<T extends Ticket> {
   }
 
   #notePassed(key: string, turn: number): void {
-    if (!this.prefix) (this.#passed ??= new PassedBranches()).add(key, turn);
+    if (!this.prefix) (this.passed ??= new PassedBranches(this.history)).add(key, turn);
   }
 
   #skip(head: T, number: number, doubtful: boolean): void {
@@ -434,7 +433,7 @@ export class DeliveryQueue<T extends Ticket> {
   #take(ticket: T, inOrder: boolean): T | Stall {
     if (ticket.number! > this.history.seen) return Stall.GAP;
     if (!ticket.ready) return Stall.LOADING;
-    if (inOrder && ticket.number! > this.#position) this.#passed?.arrivedInTime(ticket.key);
+    if (inOrder && ticket.number! > this.#position) this.passed?.arrivedInTime(ticket.key);
     if (inOrder) this.#position = Math.max(this.#position, this.#settled.pop()![0]);
     if (ticket.kind === pb.EntryKind.SIGNAL)
       this.lastSignal = Math.max(this.lastSignal, ticket.number!);

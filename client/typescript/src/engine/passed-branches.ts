@@ -1,54 +1,76 @@
 // Notices a new effect that the code chose because a replay went on without a slow branch.
+import { FinalFailure } from "../errors.js";
 import { pb } from "../protocol/index.js";
 import { nameOf } from "./contention.js";
-import type { Entry } from "./history.js";
+import type { Entry, History } from "./history.js";
 
-/** The items of a batch are independent, so only code that has joined branches is suspect. */
+const { EFFECT, CHILD, SIGNAL, SLEEP, QUESTION } = pb.EntryKind;
+
+export function replaced(recorded: string, key: string): FinalFailure {
+  return new FinalFailure(
+    `a replay began effect '${key}' in place of the recorded '${recorded}'. ` +
+      "A clock or a shared limiter must not decide which effect runs: choose before you wait for the limiter, and use run.sleep for deadlines. " +
+      "If the code has changed, put the change behind run.version",
+  );
+}
+
+/** The items of a batch are independent, so only code that has joined branches is rejected. */
 export class PassedBranches {
   /** For each passed key, the turn after which entries may depend on it. */
   readonly #turns = new Map<string, number>();
-  #joined = false;
-  /** The latest recorded turn that the code has reached since the join. */
+  joined = false;
+  /** The turn of the latest recorded wait that the code has reached. */
   #reached = 0;
+  /** Further replays have not helped. */
+  tolerant = false;
+
+  constructor(private readonly history: History) {}
 
   add(key: string, turn: number): void {
     if (turn && !key.includes("caxton-")) this.#turns.set(key, turn);
   }
 
   arrivedInTime(key: string): void {
-    if (!this.#joined) this.discard(key);
+    if (!this.joined) this.discard(key);
   }
 
   discard(key: string): void {
     this.#turns.delete(key);
-    this.#joined &&= this.#turns.size > 0;
+    this.joined &&= this.#turns.size > 0;
   }
 
   join(): void {
-    this.#joined = this.#turns.size > 0;
+    this.joined = this.#turns.size > 0;
   }
 
   /** Promise.all is not observed, but it has ended if the passed branches have caught up. */
-  joinIfBegun(begun: Set<string>): void {
-    for (const key of this.#turns.keys()) if (!begun.has(key)) return;
-    this.join();
+  joinIfBegun(): void {
+    if (!this.joined && this.#haveBegun()) this.join();
   }
 
-  began(recordedTurn: number): void {
-    if (this.#joined) this.#reached = Math.max(this.#reached, recordedTurn);
+  #haveBegun(): boolean {
+    for (const key of this.#turns.keys()) if (!this.history.reached.has(key)) return false;
+    return true;
   }
 
-  /** Returns the recorded effect that a new one in this turn may replace. */
-  rival(turn: number, unreached: () => Entry[]): string | undefined {
-    if (!this.#joined) return undefined;
+  began({ kind, origin }: Entry): void {
+    if ([SIGNAL, SLEEP, QUESTION].includes(kind))
+      this.#reached = Math.max(this.#reached, origin.turn);
+  }
+
+  /** Returns the recorded call that a new one in this turn may replace. */
+  rival(turn: number): string | undefined {
+    const { history } = this;
+    if (!this.joined && (this.tolerant || this.#haveBegun())) return undefined;
     const [passed, first] = [...this.#turns].reduce((a, b) => (b[1] < a[1] ? b : a));
     if (first > turn) return undefined;
-    for (const { key, kind, outcome, origin } of unreached()) {
+    for (const { key, kind, outcome, origin } of history.begunIn("")) {
+      if (history.reached.has(key) || origin.turn <= first) continue;
       const removed = (outcome > 0 && outcome < this.#reached) || nameOf(key) === nameOf(passed);
-      if (kind === pb.EntryKind.EFFECT && origin.turn > first && !removed) return key;
+      if (!removed && (kind === EFFECT || kind === CHILD || history.hasActedIn(key))) return key;
     }
     this.#turns.clear();
-    this.#joined = false;
+    this.joined = false;
     return undefined;
   }
 }

@@ -5,6 +5,7 @@ import { type Init, pb } from "../protocol/index.js";
 import { now } from "../time.js";
 import { Activity } from "./activity.js";
 import { Exchange } from "./exchange.js";
+import * as gridlock from "./gridlock.js";
 import { type Entry, type History, isSettled } from "./history.js";
 import type { Journal } from "./journal.js";
 import { recordPassed } from "./markers.js";
@@ -181,14 +182,26 @@ export class Scheduler {
       if (!over && scope.timers?.replayNext()) return this.advance(scope);
       const next = over ? Stall.IDLE : scope.queue.next(!scope.returned);
       if (typeof next === "object") return this.#deliver(next);
-      if (next === Stall.IDLE) this.#unsettled.delete(scope);
-      if (next === Stall.BEHIND) this.#wakeAt(scope.queue.deadline);
+      if (next === Stall.IDLE) {
+        this.#unsettled.delete(scope);
+        gridlock.leave(scope.queue.number);
+      }
+      if (next === Stall.BEHIND) this.#waitForBranch(scope);
       stalls |= next;
     }
     if (this.drained?.done === false && !stalls && !this.root.running.size) {
       this.drained.set();
       this.advance();
     } else if (!this.exchange.inFlight) this.#communicate(stalls);
+  }
+
+  #waitForBranch({ queue, owner }: Scope): void {
+    this.#wakeAt(Math.min(queue.deadline, now() + gridlock.POLL_MILLIS));
+    const delay = owner ? 0 : gridlock.delay(queue.number, queue.awaited, queue.begun);
+    if (delay)
+      this.fail(
+        new RetryAfter(delay, "replays take turns at a shared limiter", { charged: false }),
+      );
   }
 
   #deliver(operation: Operation): void {

@@ -11,6 +11,7 @@ from caxton._engine.invocation import Invocation
 from caxton._engine.journal import new_token
 from caxton._engine.keys import KeySpace
 from caxton._engine.operations import Dropped
+from caxton._engine.passed_branches import replaced
 from caxton._engine.results import UNUSABLE, ResultType, Unusable, failed, write
 from caxton._engine.scope import Operation
 from caxton._engine.tries import TRIES_DEFAULT, Tries, asks_for_later
@@ -219,16 +220,9 @@ class Effect:
         """Rejects a call that a replay has chosen instead of a recorded one."""
         live, operation = self.live, self.operation
         live.check_choice(operation)
-        with live.lock:
-            recorded = operation.scope.displaced_by(operation)
-        if recorded:
-            live.replay_again(operation.scope, f"'{recorded}' was not reached in time")
-            raise FinalFailure(
-                f"a replay began effect '{self._key}' in place of the recorded "
-                f"'{recorded}'. A clock or a shared limiter must not decide which "
-                "effect runs: choose before you wait for the limiter, and use run.sleep for "
-                "deadlines. If the code has changed, put the change behind run.version"
-            )
+        if operation.displaces and not operation.scope.may_be_ahead():
+            live.replay_again(operation.scope, f"'{operation.displaces}' was not reached in time")
+            raise replaced(operation.displaces, self._key)
 
     async def _attempt(self, number: int, settled: str = "") -> None:
         """Makes the call if the cluster lets this try begin."""

@@ -21,6 +21,7 @@ from caxton._engine.journal import Agent, Journal
 from caxton._engine.keys import KEY_CHARACTERS_MAX, KeySpace, escape, kind_name
 from caxton._engine.loop_hooks import current_activity
 from caxton._engine.output import OutputWriter
+from caxton._engine.passed_branches import replaced
 from caxton._engine.places import START, place
 from caxton._engine.scheduler import Scheduler
 from caxton._engine.scope import Operation, Scope, Waiter, current_scope
@@ -379,7 +380,7 @@ class Invocation:
             self.history.reached.add(key)
             scope.queue.add(operation, expected=bool(scope.owner) or not self.framework_keys)
             if scope.queue.passed and not scope.owner and "caxton-" not in key:
-                scope.queue.passed.began(scope.branch(), self.history.entries.get(key))
+                scope.queue.passed.began(scope.branch(), key)
             if (started := branch_site.get()) or current_scope.get() is not scope:
                 operation.origin.site = call_site()
                 operation.origin.site_is_complete = bool(started)
@@ -394,6 +395,8 @@ class Invocation:
     def check_choice(self, operation: Operation) -> None:
         self.arguments.check(operation)
         is_new = operation.kind in _ACTING_KINDS and operation.key not in self.history.entries
+        if is_new and self.root.queue.passed:
+            self._check_passed_branches(operation)
         if not is_new or operation.scope is not self.root:
             return
         if operation.origin.after_threads:
@@ -403,6 +406,21 @@ class Invocation:
                 if problem := self.substitutions.before(operation):
                     self.replay_again(self.root, problem)
                     raise FinalFailure(problem)
+
+    def _check_passed_branches(self, call: Operation) -> None:
+        outer, passed = call, self.root.queue.passed
+        while outer.scope.owner:
+            outer = outer.scope.owner
+        with self.lock:
+            threads = self.root.activity.has_threads()
+            if not passed or (threads and outer.origin.site):
+                return
+            recorded, rejects = passed.rival(outer.key, outer.origin, threads)
+            if recorded:
+                self.replay_again(call.scope, f"'{recorded}' was not reached in time")
+                if rejects:
+                    raise self.fail(replaced(recorded, outer.key), call.scope)
+                passed.tolerant = True
 
     def _is_side_thread(self) -> bool:
         context = starter()

@@ -4,11 +4,12 @@ import heapq
 import itertools
 import time
 from collections import deque
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from enum import Enum, auto
 from typing import Generic, TypeVar
 
 from caxton._engine import contention, lowered_limits
+from caxton._engine.gridlock import gridlock
 from caxton._engine.history import History
 from caxton._engine.passed_branches import PassedBranches
 from caxton._protocol import Message, pb
@@ -20,6 +21,8 @@ _SEQUENTIAL_PATIENCE_SECONDS = 0.1
 _QUEUED_SECONDS = 1
 _HOLDING_SECONDS = 15
 _INSERTED_SECONDS = 60
+
+_numbers = itertools.count()
 
 
 class Ticket:
@@ -71,10 +74,11 @@ class DeliveryQueue(Generic[T]):
     def __init__(self, history: History, prefix: str) -> None:
         self.open: set[T] = set()
         self.deadline = 0.0
+        self.number, self._awaited = next(_numbers), ""
         self.task_queue = history.queue
         # The keys that were skipped although their branch may only have been slow.
         self.overtaken: set[str] = set()
-        self.passed = PassedBranches()
+        self.passed = PassedBranches(history)
         # The code is known to have seen another order than before.
         self.reordered = False
         # The name of the operations whose limiter is too small for the recorded order.
@@ -152,16 +156,9 @@ class DeliveryQueue(Generic[T]):
             return False
         return self.reordered or self._lowered == contention.name_of(key)
 
-    def rival(self, effect: T) -> str:
-        """Returns the recorded effect that this one may replace because a branch was passed."""
-
-        def unreached() -> Iterator[Message]:
-            for each in self._history.begun_in(""):
-                if each.key not in self._begun and (effect.origin.site or not each.origin.site):
-                    yield each
-
-        is_new = effect.key not in self._history.entries
-        return self.passed.rival(effect.origin.turn, unreached()) if is_new else ""
+    def yield_for(self) -> float:
+        """While it is behind, returns for how long the replay should give way to others."""
+        return gridlock.delay(self.number, self._awaited, self._begun)
 
     def has_begun(self, key: str) -> bool:
         return key in self._begun
@@ -290,6 +287,7 @@ class DeliveryQueue(Generic[T]):
 
     def _waited(self, missing: Message) -> float:
         contention.watch(missing.key)
+        self._awaited = missing.key
         self._behind_since = self._behind_since or time.monotonic()
         return time.monotonic() - self._behind_since
 
@@ -341,7 +339,7 @@ class DeliveryQueue(Generic[T]):
             return False
         lag = min(longest, 1.5 * missing.origin.lag_millis / 1000)
         # A race looks sequential in the history if its loser left no entry.
-        branched = any(each.origin.site for each in self._held)
+        branched = not self.deadline and any(each.origin.site for each in self._held)
         patience = _PATIENCE_SECONDS if branched else self._patience
         self.deadline = self.deadline or time.monotonic() + patience + lag
         if time.monotonic() < self.deadline:

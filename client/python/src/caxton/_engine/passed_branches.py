@@ -1,21 +1,38 @@
 """Notices a new effect that the code chose because a replay went on without a slow branch."""
 
-from collections.abc import Iterable
+import math
 
 from caxton._engine.contention import name_of
+from caxton._engine.history import History
 from caxton._protocol import Message, pb
+from caxton.errors import FinalFailure
+
+_CALLS = pb.ENTRY_KIND_EFFECT, pb.ENTRY_KIND_CHILD
+_WAITS = pb.ENTRY_KIND_SIGNAL, pb.ENTRY_KIND_SLEEP, pb.ENTRY_KIND_QUESTION
+
+
+def replaced(recorded: str, key: str) -> FinalFailure:
+    return FinalFailure(
+        f"a replay began effect '{key}' in place of the recorded '{recorded}'. A clock or a shared "
+        "limiter must not decide which effect runs: choose before you wait for the limiter, and "
+        "use run.sleep for deadlines. If the code has changed, put the change behind run.version"
+    )
 
 
 class PassedBranches:
-    """The items of a batch are independent, so only code that has joined branches is suspect."""
+    """The items of a batch are independent, so only code that has joined branches is rejected."""
 
-    def __init__(self) -> None:
+    def __init__(self, history: History) -> None:
+        self._history = history
         # The site of the branch that observed the last outcome, or 0 for the handler itself.
         self.observer = 0
+        # Further replays have not helped.
+        self.tolerant = False
         # For each passed key, the turn after which entries may depend on it.
         self._turns: dict[str, int] = {}
         self._joined = False
-        # The latest recorded turn that the code has reached since the join.
+        self._first = math.inf
+        # The turn of the latest recorded wait that the code has reached since the join.
         self._reached = 0
 
     def __bool__(self) -> bool:
@@ -23,7 +40,7 @@ class PassedBranches:
 
     def add(self, key: str, turn: int) -> None:
         if turn and "caxton-" not in key:
-            self._turns[key] = turn
+            self._turns[key], self._first = turn, min(turn, self._first)
 
     def arrived_in_time(self, key: str) -> None:
         if not self._joined:
@@ -32,23 +49,39 @@ class PassedBranches:
     def discard(self, key: str) -> None:
         self._turns.pop(key, None)
         if not self._turns:
-            self._joined, self.observer = False, 0
+            self._clear()
 
-    def began(self, site: int, recorded: Message | None) -> None:
+    def began(self, site: int, key: str) -> None:
+        recorded = self._history.entries.get(key)
+        if recorded and recorded.origin.turn <= self._first:
+            return
         self._joined |= self.observer not in (0, site)
-        if self._joined and recorded:
+        if self._joined and recorded and recorded.kind in _WAITS:
             self._reached = max(self._reached, recorded.origin.turn)
 
-    def rival(self, turn: int, unreached: Iterable[Message]) -> str:
-        """Returns the recorded effect that a new one in this turn may replace."""
-        if not self._joined or not self._turns:
-            return ""
-        key = min(self._turns, key=self._turns.__getitem__)
-        if (first := self._turns[key]) > turn:
-            return ""
-        for each in unreached:
-            removed = 0 < each.outcome < self._reached or name_of(each.key) == name_of(key)
-            if each.kind == pb.ENTRY_KIND_EFFECT and each.origin.turn > first and not removed:
-                return str(each.key)
-        self._turns, self._joined, self.observer = {}, False, 0
-        return ""
+    def rival(self, key: str, origin: Message, threads: bool) -> tuple[str, bool]:
+        """Returns the recorded call that a new one may replace, and whether to reject it."""
+        history = self._history
+        if self._first > origin.turn or key in history.entries:
+            return "", False
+        if not self._joined and (self.tolerant or history.reached.issuperset(self._turns)):
+            return "", False
+        passed, sibling = min(self._turns, key=self._turns.__getitem__), ""
+        for each in history.begun_in(""):
+            if each.key in history.reached or each.origin.turn <= self._turns[passed]:
+                continue
+            if threads and each.origin.site:
+                continue  # Threads take their permits in any order.
+            name = name_of(each.key)
+            removed = 0 < each.outcome < self._reached or name == name_of(passed)
+            if not removed and (each.kind in _CALLS or history.has_acted_in(each.key)):
+                batched = 0 != origin.site == each.origin.site and name == name_of(key)
+                if not batched:
+                    return each.key, self._joined
+                sibling = each.key
+        if not sibling:
+            self._clear()
+        return sibling, False
+
+    def _clear(self) -> None:
+        self._turns, self._first, self._joined, self.observer = {}, math.inf, False, 0

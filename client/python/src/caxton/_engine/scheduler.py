@@ -7,6 +7,7 @@ import time
 
 from caxton._engine import markers, suspension
 from caxton._engine.exchange import Exchange
+from caxton._engine.gridlock import POLL_SECONDS, gridlock
 from caxton._engine.history import History, is_settled
 from caxton._engine.journal import Journal
 from caxton._engine.order import Stall
@@ -167,7 +168,7 @@ class Scheduler:
             if operation is Stall.IDLE:
                 break
             if operation is Stall.BEHIND:
-                self._wake_in(queue.deadline - time.monotonic())
+                self._wait_for_branch(scope)
             if isinstance(operation, Stall):
                 return operation
             if scope.ticks:
@@ -180,7 +181,16 @@ class Scheduler:
                 waiter.wake()
             scope.overlapped = bool(scope.waiters)
         self._unsettled.discard(scope)
+        gridlock.leave(queue.number)
         return Stall.IDLE
+
+    def _wait_for_branch(self, scope: Scope) -> None:
+        self._wake_in(min(POLL_SECONDS, scope.queue.deadline - time.monotonic()))
+        may_yield = scope is self.root and not scope.framework and not scope.returned
+        if may_yield and (delay := scope.queue.yield_for()):
+            problem = "replays take turns at a shared limiter"
+            self.ended.fail(RetryAfter(delay, problem, charged=False))
+            scope.wake_all()
 
     def _communicate(self, stalls: set[Stall]) -> None:
         exchange, failed = self.exchange, self.ended.done

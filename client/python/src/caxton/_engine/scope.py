@@ -105,14 +105,6 @@ class Scope(KeySpace):
         """Identifies the code that started the calling task or thread. It is 0 for the scope."""
         return branch_site.get() or int(current_scope.get() is not self)
 
-    def displaced_by(self, effect: Operation) -> str:
-        """Returns the recorded effect instead of which a replay has chosen this one."""
-        if effect.displaces and not self.may_be_ahead():
-            return effect.displaces
-        if not self.queue.passed or (effect.origin.site and self.activity.has_threads()):
-            return ""
-        return self.queue.rival(effect)
-
     def has_joined_threads(self) -> bool:
         """Whether the calling thread has begun the only operation, after those of its threads."""
         alone = self.activity.has_threads() and len(self.queue.open) == 1

@@ -2,6 +2,7 @@ package io.caxton.client.agent.effect;
 
 import com.google.common.cache.CacheBuilder;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Tells a branch that queues behind other runs from one that a code change has removed. */
@@ -37,6 +38,10 @@ final class Contention {
   static void ended(Operation operation) {
     note(operation);
     RUNNING.remove(operation);
+  }
+
+  static boolean isRunning(Set<String> names) {
+    return RUNNING.values().stream().anyMatch(names::contains);
   }
 
   /** Whether other runs of this process are passing a limiter at which this key may wait. */

@@ -1,6 +1,5 @@
 package io.caxton.client.agent.effect;
 
-import io.caxton.client.agent.FinalFailure;
 import io.caxton.v1.EntryKind;
 import io.caxton.v1.Origin;
 import io.caxton.v1.RecordedEffect;
@@ -9,7 +8,6 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -91,7 +89,7 @@ final class DeliveryQueue {
     expiredWaits.began();
     RecordedEffect known = history.entries.get(operation.key);
     if (Thread.currentThread().equals(operation.scope.main)) {
-      expected.passed.handlerBegan(known == null ? 0 : known.getOrigin().getTurn());
+      expected.passed.handlerBegan(operation);
     }
     if (replaying
         && known == null
@@ -277,29 +275,7 @@ final class DeliveryQueue {
   }
 
   /** Rejects a new effect that another order of outcomes has chosen instead of a recorded one. */
-  void beforeNewEffect(Operation effect) {
-    if (effect.scope.isRoot() && effect.origin.getSite() == 0) {
-      Optional<RecordedEffect> rival = expected.passed.rival(effect.origin.getTurn());
-      if (rival.isPresent()) {
-        FinalFailure failure = replaced(rival.get(), effect);
-        effect.scope.live.replayIfAllowed(effect.scope, failure.getMessage());
-        throw failure;
-      }
-    }
-    if (effect.origin.getInsertedAt() > 0) {
-      beforeInsertedEffect(effect);
-    }
-  }
-
-  private static FinalFailure replaced(RecordedEffect recorded, Operation effect) {
-    return new FinalFailure(
-        ("a replay began effect '%s' in place of the recorded '%s'. Take a limiter's permit"
-                + " inside the step or effect, and put changes to concurrent code behind"
-                + " run.version")
-            .formatted(effect.key, recorded.getKey()));
-  }
-
-  private void beforeInsertedEffect(Operation effect) {
+  void beforeInsertedEffect(Operation effect) {
     // A timeout has expired while a call that new code added was running.
     boolean timedOut =
         expiredWaits.joined
@@ -310,7 +286,7 @@ final class DeliveryQueue {
     if (effect.caller == null || effect.scope.main.equals(effect.caller)) {
       for (RecordedEffect each : expected.missingEffects()) {
         if (expected.reordered || timedOut || losers.contains(each.getOrigin().getTurn() - 1)) {
-          throw replaced(each, effect);
+          throw PassedBranches.replaced(each, effect);
         }
       }
     }

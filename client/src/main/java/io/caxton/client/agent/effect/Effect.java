@@ -248,7 +248,9 @@ final class Effect {
     live.arguments.check(operation);
     synchronized (live.lock) {
       if (live.history.find(operation.key).isEmpty()) {
-        operation.scope.queue().beforeNewEffect(operation);
+        if (operation.origin.getInsertedAt() > 0) {
+          operation.scope.queue().beforeInsertedEffect(operation);
+        }
         live.substitutions.before(operation);
       }
     }

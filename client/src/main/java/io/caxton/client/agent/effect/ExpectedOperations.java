@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -45,7 +46,9 @@ final class ExpectedOperations {
   private final PriorityQueue<RecordedEffect> deferred =
       new PriorityQueue<>(Comparator.comparingInt(RecordedEffect::getOutcome));
 
-  private final Set<String> begun = new HashSet<>();
+  private final Set<String> begun = ConcurrentHashMap.newKeySet();
+  private final long number = Gridlock.SHARED.nextNumber();
+  private String awaited = "";
   private final History history;
   private final Activity activity;
   private final Set<Operation> open;
@@ -127,6 +130,7 @@ final class ExpectedOperations {
     }
     long now = Threads.millis();
     behindMillis = behindMillis == 0 ? now : behindMillis;
+    awaited = missing.getKey();
     long lag = Math.min(LAG_MILLIS_MAX, 3L * missing.getOrigin().getLagMillis() / 2);
     if (mayBeNested(missing)) {
       // The wait shrinks, because each step of a loop may have such operations.
@@ -199,8 +203,18 @@ final class ExpectedOperations {
     }
     long now = Threads.millis();
     queuedMillis = queuedMillis == 0 ? now : queuedMillis;
+    awaited = first.getKey();
     deadlineMillis = now + QUEUED_CHECK_MILLIS;
     return now - queuedMillis < QUEUED_MILLIS_MAX;
+  }
+
+  /** While it is behind, returns for how long the replay should give way to others. */
+  long yieldMillis() {
+    return Gridlock.SHARED.delayMillis(number, awaited, begun);
+  }
+
+  void caughtUp() {
+    Gridlock.SHARED.leave(number);
   }
 
   boolean isLate(String key, int position) {

@@ -1,5 +1,6 @@
 package io.caxton.client.agent.effect;
 
+import io.caxton.client.agent.RetryAfter;
 import io.caxton.client.agent.Suspended;
 import io.caxton.client.agent.effect.DeliveryQueue.Status;
 import io.caxton.client.codec.UnreadablePayload;
@@ -11,6 +12,7 @@ import io.caxton.v1.RunItem;
 import io.caxton.v1.RunOutcomes;
 import io.caxton.v1.Spending;
 import io.caxton.v1.Suspend;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -309,7 +311,9 @@ public final class Scheduler {
       }
       Status status = queue.next(this::deliver);
       if (status == Status.BEHIND) {
-        wakeIn(queue.expected.deadlineMillis - Threads.millis());
+        waitForBranch(scope);
+      } else if (status == Status.IDLE) {
+        queue.expected.caughtUp();
       } else if (status == Status.EARLY) {
         wakeIn(THREAD_CHECK_MILLIS);
       }
@@ -318,6 +322,16 @@ public final class Scheduler {
       }
     }
     return Status.IDLE;
+  }
+
+  private void waitForBranch(Scope scope) {
+    ExpectedOperations expected = scope.queue().expected;
+    wakeIn(Math.min(Gridlock.POLL_MILLIS, expected.deadlineMillis - Threads.millis()));
+    long millis = scope.isRoot() && !scope.returned ? expected.yieldMillis() : 0;
+    if (millis > 0) {
+      end(RetryAfter.release(Duration.ofMillis(millis), "replays take turns at a shared limiter"));
+      scope.wakeAll();
+    }
   }
 
   private void deliver(Operation operation) {

@@ -66,7 +66,7 @@ final class SubstitutionGuard {
     }
   }
 
-  private static boolean acts(RecordedEffect entry) {
+  static boolean acts(RecordedEffect entry) {
     return entry.getKind() == EntryKind.ENTRY_KIND_EFFECT
         || entry.getKind() == EntryKind.ENTRY_KIND_CHILD;
   }
@@ -113,6 +113,7 @@ final class SubstitutionGuard {
 
   /** Rejects a new effect if an earlier pass finished its threads without it. */
   void before(Operation effect) {
+    live.root.queue().expected.passed.check(effect);
     if (effect.scope.isRoot() && effect.origin.getAfterThreads() && haveThreadsEnded()) {
       afterThreads(effect.origin.getTurn());
       live.check(live.root);
