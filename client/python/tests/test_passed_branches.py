@@ -1,6 +1,7 @@
 """A limiter that holds up the winner of a race in a replay must not cause a second payment."""
 
 import asyncio
+import random
 import threading
 from concurrent import futures
 
@@ -134,3 +135,42 @@ async def test_a_race_of_threads_keeps_its_payee(app, loser):
     async with app.worker():
         assert await buy.call() == "ann"
     assert paid == ["ann"]
+
+
+@pytest.mark.parametrize("seed", range(8))
+async def test_generated_races_pay_one_winner(app, seed):
+    """Each pass finds other branches stuck, before or between their steps."""
+    draw, paid, passes = random.Random(seed), [], []
+    lengths = [draw.randint(1, 3) for _ in range(draw.randint(2, 4))]
+    cancels, logs = draw.random() < 0.5, draw.randrange(3)
+
+    @app.task(backoff=0)
+    async def buy(run: Run):
+        free = draw.randrange(len(lengths))
+        passes.append(stuck_at := [draw.randrange(length + 1) for length in lengths])
+
+        async def ask(branch):
+            for step in range(lengths[branch]):
+                if branch != free and step == stuck_at[branch]:
+                    await asyncio.Event().wait()
+                await run.step(f"ask-{branch}-{step}", bool)
+            return branch
+
+        tasks = [asyncio.create_task(ask(branch)) for branch in range(len(lengths))]
+        done, losers = await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
+        winner = min(task.result() for task in done)
+        for task in losers if cancels else ():
+            task.cancel()
+        for line in range(logs):
+            await run.step(f"log-{line}", bool)
+        await run.effect(f"pay-{winner}", lambda _: paid.append(winner))
+        if len(passes) < 4:
+            raise RetryAfter(0)
+        return winner
+
+    async with app.worker():
+        try:
+            assert [await buy.call()] == paid
+        except RunFailed as failure:
+            assert "in place of the recorded" in str(failure)
+    assert len(paid) == 1

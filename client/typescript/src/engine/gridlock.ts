@@ -6,7 +6,8 @@ import { calls, nameOf } from "./contention.js";
 export const POLL_MILLIS = 250;
 // This is below a replay's patience, and unlike the usual lengths of timers.
 const STUCK_MILLIS = 3200;
-const BUSY_MILLIS_MAX = 30_000;
+// Timers can look like a deadlock, so it has to be detected again.
+const EPISODE_MILLIS = 15_000;
 const PROOF_MILLIS = 1000;
 const RETURN_MILLIS = 2000;
 const SPACING_MILLIS = 100;
@@ -52,14 +53,14 @@ function review(): void {
   nextReview = now() + POLL_MILLIS;
   for (const [replay, { polled }] of waits) if (now() - polled > 4 * POLL_MILLIS) leave(replay);
   const running = [...calls].map(({ key }) => nameOf(key));
-  if (now() > lastReturn + RETURN_MILLIS) names.clear();
+  if (now() > Math.min(lastReturn + RETURN_MILLIS, began + EPISODE_MILLIS)) names.clear();
   if (!names.size) return detect(running);
   const first = oldest();
   const busy = running.some((name) => names.has(name));
   if (busy || first !== test) test = undefined;
   const waited = first ? now() - Math.max(began, first.since) : 0;
   const disproved = test && now() - yielded > PROOF_MILLIS;
-  if (disproved || waited > (busy ? BUSY_MILLIS_MAX : STUCK_MILLIS)) {
+  if (disproved || (!busy && waited > STUCK_MILLIS)) {
     // The cause is a timer, a code change or a lowered limit.
     names.clear();
     nextReview = now() + COOLDOWN_MILLIS;

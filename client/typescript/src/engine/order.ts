@@ -13,8 +13,6 @@ const SEQUENTIAL_PATIENCE_MILLIS = 100;
 const QUEUED_MILLIS = 1000;
 const HOLDING_MILLIS = 15_000;
 const INSERTED_MILLIS = 60_000;
-
-let count = 0;
 const LAG_MILLIS_MAX = 2 ** 30;
 
 /** An operation's place in the order. */
@@ -47,6 +45,8 @@ export enum Stall {
   /** New code has added `DeliveryQueue.marker`, and waiting for it may have changed the order. */
   CHANGED = 8,
 }
+
+let count = 0;
 
 /**
  * Delivers outcomes by number, each after the operations that began before it in the history.

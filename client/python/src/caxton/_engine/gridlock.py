@@ -12,7 +12,8 @@ from caxton._engine import contention
 POLL_SECONDS = 0.25
 # This is below a replay's patience, and unlike the usual lengths of timers.
 _STUCK_SECONDS = 3.2
-_BUSY_SECONDS_MAX = 30
+# Timers can look like a deadlock, so it has to be detected again.
+_EPISODE_SECONDS = 15
 _PROOF_SECONDS = 1
 _RETURN_SECONDS = 2
 _SPACING_SECONDS = 0.1
@@ -68,7 +69,7 @@ class Gridlock:
         self._next_review = now + POLL_SECONDS
         self._waits = {n: w for n, w in self._waits.items() if now - w.polled < 4 * POLL_SECONDS}
         running = {contention.name_of(call.key) for call in contention.calls.copy()}
-        if now > self._last_return + _RETURN_SECONDS:
+        if now > min(self._last_return + _RETURN_SECONDS, self._began + _EPISODE_SECONDS):
             self._names = set()
         if not self._names:
             return self._detect(now, running)
@@ -77,7 +78,7 @@ class Gridlock:
             self._test = None
         waited = now - max(self._began, oldest.since) if oldest else 0
         disproved = self._test and now - self._yielded > _PROOF_SECONDS
-        if disproved or waited > (_BUSY_SECONDS_MAX if busy else _STUCK_SECONDS):
+        if disproved or (not busy and waited > _STUCK_SECONDS):
             # The cause is a timer, a code change or a lowered limit.
             self._names, self._next_review = set(), now + _COOLDOWN_SECONDS
 

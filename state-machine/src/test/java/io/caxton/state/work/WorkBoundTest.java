@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * Applies the largest command of every kind, and then every timer, to states with the largest rows.
  * Work is measured as the heap that a command retains and allocates, not by the limit's own count.
+ * The long tier uses every LargeState with 1,000 rows; -Dcaxton.rows=100 shortens it.
  */
 @Tag("slow")
 class WorkBoundTest {

@@ -21,7 +21,9 @@ final class Gridlock {
   /** This is below a replay's patience, and unlike the usual lengths of timers. */
   private static final long STUCK_MILLIS = 3_200;
 
-  private static final long BUSY_MILLIS_MAX = 30_000;
+  /** Timers can look like a deadlock, so it has to be detected again. */
+  private static final long EPISODE_MILLIS = 15_000;
+
   private static final long PROOF_MILLIS = 1_000;
   private static final long RETURN_MILLIS = 2_000;
   private static final long SPACING_MILLIS = 100;
@@ -93,7 +95,7 @@ final class Gridlock {
   private void review(long now) {
     nextReview = now + POLL_MILLIS;
     waits.values().removeIf(each -> now - each.polled > 4 * POLL_MILLIS);
-    if (now > lastReturn + RETURN_MILLIS) {
+    if (now > Math.min(lastReturn + RETURN_MILLIS, began + EPISODE_MILLIS)) {
       names.clear();
     }
     if (names.isEmpty()) {
@@ -107,7 +109,7 @@ final class Gridlock {
     }
     long waited = oldest.map(each -> now - Math.max(began, each.since)).orElse(0L);
     boolean disproved = test.isPresent() && now - yielded > PROOF_MILLIS;
-    if (disproved || waited > (busy ? BUSY_MILLIS_MAX : STUCK_MILLIS)) {
+    if (disproved || (!busy && waited > STUCK_MILLIS)) {
       // The cause is a timer, a code change or a lowered limit.
       names.clear();
       nextReview = now + COOLDOWN_MILLIS;
