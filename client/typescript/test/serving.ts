@@ -51,7 +51,10 @@ export function cases(
     for (const [name, body] of Object.entries(bodies))
       await t.test(
         name,
-        { timeout: 60_000, skip: name.startsWith("long:") && !process.env.CAXTON_LONG_TESTS },
+        {
+          timeout: name.startsWith("long:") ? 180_000 : 60_000,
+          skip: name.startsWith("long:") && !process.env.CAXTON_LONG_TESTS,
+        },
         () => body(fixture),
       );
   });

@@ -8,7 +8,7 @@ export const POLL_MILLIS = 250;
 const STUCK_MILLIS = 3200;
 // Timers can look like a deadlock, so it has to be detected again.
 const EPISODE_MILLIS = 15_000;
-const PROOF_MILLIS = 1000;
+const PROOF_MILLIS = 1500;
 const RETURN_MILLIS = 2000;
 const SPACING_MILLIS = 100;
 const COOLDOWN_MILLIS = 60_000;
@@ -26,7 +26,7 @@ const waits = new Map<number, Wait>();
 const names = new Set<string>();
 /** The wait that must end soon if permits were the cause. */
 let test: Wait | undefined;
-let [began, yielded, lastReturn, nextReview] = [0, 0, 0, 0];
+let [began, lastReturn, nextReview] = [0, 0, 0];
 
 export function leave(replay: number): void {
   waits.delete(replay);
@@ -40,7 +40,7 @@ export function delay(replay: number, key: string, begun: Set<string>): number {
   if (now() >= nextReview) review();
   if (!names.has(nameOf(key)) || oldest() === wait) return 0;
   waits.delete(replay);
-  yielded = now();
+  const yielded = now();
   lastReturn = Math.max(yielded + RETURN_MILLIS, lastReturn + SPACING_MILLIS);
   return lastReturn - yielded;
 }
@@ -57,9 +57,9 @@ function review(): void {
   if (!names.size) return detect(running);
   const first = oldest();
   const busy = running.some((name) => names.has(name));
-  if (busy || first !== test) test = undefined;
+  if (busy || test?.begun.has(test.key)) test = undefined;
   const waited = first ? now() - Math.max(began, first.since) : 0;
-  const disproved = test && now() - yielded > PROOF_MILLIS;
+  const disproved = test && now() - began > PROOF_MILLIS;
   if (disproved || (!busy && waited > STUCK_MILLIS)) {
     // The cause is a timer, a code change or a lowered limit.
     names.clear();
@@ -76,6 +76,6 @@ function detect(running: string[]): void {
   if (begun.some((name) => wanted.has(name))) {
     for (const name of [...wanted, ...begun]) names.add(name);
     test = oldest();
-    began = yielded = lastReturn = now();
+    began = lastReturn = now();
   } else nextReview = now() + PROOF_MILLIS;
 }

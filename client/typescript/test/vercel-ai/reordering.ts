@@ -57,7 +57,7 @@ const observable = programs.filter(
 );
 
 cases(0, {
-  async "long: conversations that I/O reorders keep their answers or are rejected"({ call }) {
+  async "long: conversations that I/O reorders keep their answers or are rejected"({ submit }) {
     const seed = Number(process.env.CAXTON_SEED ?? Date.now() % 2 ** 31);
     console.log(`CAXTON_SEED=${seed}`);
     const faults: string[] = [];
@@ -78,7 +78,7 @@ cases(0, {
       const fault = (what: string) => faults.push(`${what}: ${JSON.stringify(program)}`);
       const paid = new Set<string>();
       const answers = new Map<string, string>();
-      await call(async (run) => {
+      const handle = await submit(async (run) => {
         if (afterStep) await run.step("first", () => 1);
         const jobs = ["ann", "bob", "cy"].map((customer, n) => ({
           async wait() {
@@ -103,7 +103,9 @@ cases(0, {
         }));
         await SHAPES[shape](jobs);
         replay(run);
-      }).catch((error: Error) => {
+      });
+      // A replay waits for up to a minute while other runs seem to pass a limiter.
+      await handle.result({ timeout: "150s" }).catch((error: Error) => {
         if (prompts === "distinct" || !/equal requests|cannot tell/.test(error.message))
           fault(error.message);
       });

@@ -14,7 +14,7 @@ POLL_SECONDS = 0.25
 _STUCK_SECONDS = 3.2
 # Timers can look like a deadlock, so it has to be detected again.
 _EPISODE_SECONDS = 15
-_PROOF_SECONDS = 1
+_PROOF_SECONDS = 1.5
 _RETURN_SECONDS = 2
 _SPACING_SECONDS = 0.1
 _COOLDOWN_SECONDS = 60
@@ -38,7 +38,7 @@ class Gridlock:
         self._names: set[str] = set()
         # The wait that must end soon if permits were the cause.
         self._test: _Wait | None = None
-        self._began = self._yielded = self._last_return = self._next_review = 0.0
+        self._began = self._last_return = self._next_review = 0.0
 
     def leave(self, replay: int) -> None:
         if self._waits:
@@ -57,7 +57,6 @@ class Gridlock:
             if contention.name_of(key) not in self._names or self._oldest() is wait:
                 return 0
             del self._waits[replay]
-            self._yielded = now
             self._last_return = max(now + _RETURN_SECONDS, self._last_return + _SPACING_SECONDS)
             return self._last_return - now
 
@@ -74,10 +73,10 @@ class Gridlock:
         if not self._names:
             return self._detect(now, running)
         oldest, busy = self._oldest(), not running.isdisjoint(self._names)
-        if busy or oldest is not self._test:
+        if busy or (self._test and self._test.key in self._test.begun):
             self._test = None
         waited = now - max(self._began, oldest.since) if oldest else 0
-        disproved = self._test and now - self._yielded > _PROOF_SECONDS
+        disproved = self._test and now - self._began > _PROOF_SECONDS
         if disproved or (not busy and waited > _STUCK_SECONDS):
             # The cause is a timer, a code change or a lowered limit.
             self._names, self._next_review = set(), now + _COOLDOWN_SECONDS
@@ -92,7 +91,7 @@ class Gridlock:
         if wanted & begun:
             self._names = wanted | begun
             self._test = self._oldest()
-            self._began = self._yielded = self._last_return = now
+            self._began = self._last_return = now
         else:
             self._next_review = now + _PROOF_SECONDS
 

@@ -24,7 +24,7 @@ final class Gridlock {
   /** Timers can look like a deadlock, so it has to be detected again. */
   private static final long EPISODE_MILLIS = 15_000;
 
-  private static final long PROOF_MILLIS = 1_000;
+  private static final long PROOF_MILLIS = 1_500;
   private static final long RETURN_MILLIS = 2_000;
   private static final long SPACING_MILLIS = 100;
   private static final long COOLDOWN_MILLIS = 60_000;
@@ -55,7 +55,6 @@ final class Gridlock {
   private Optional<Wait> test = Optional.empty();
 
   private long began;
-  private long yielded;
   private long lastReturn;
   private long nextReview = Threads.millis();
 
@@ -83,7 +82,6 @@ final class Gridlock {
       return 0;
     }
     leave(replay);
-    yielded = now;
     lastReturn = Math.max(now + RETURN_MILLIS, lastReturn + SPACING_MILLIS);
     return lastReturn - now;
   }
@@ -104,11 +102,11 @@ final class Gridlock {
     }
     Optional<Wait> oldest = oldest();
     boolean busy = Contention.isRunning(names);
-    if (busy || !oldest.equals(test)) {
+    if (busy || test.filter(each -> each.begun.contains(each.key)).isPresent()) {
       test = Optional.empty();
     }
     long waited = oldest.map(each -> now - Math.max(began, each.since)).orElse(0L);
-    boolean disproved = test.isPresent() && now - yielded > PROOF_MILLIS;
+    boolean disproved = test.isPresent() && now - began > PROOF_MILLIS;
     if (disproved || (!busy && waited > STUCK_MILLIS)) {
       // The cause is a timer, a code change or a lowered limit.
       names.clear();
@@ -137,7 +135,6 @@ final class Gridlock {
     names.addAll(begun);
     test = oldest();
     began = now;
-    yielded = now;
     lastReturn = now;
   }
 }
