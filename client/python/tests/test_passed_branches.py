@@ -12,7 +12,7 @@ from caxton._engine import invocation, order
 
 # When the loser began and ended in the first pass, relative to the winner's payment.
 LOSERS = ["overlapping", "later", "unfinished"]
-REJECTED = "'pay-bob' in place of the recorded 'pay-ann'"
+REJECTED = "in place of the recorded '(pay-)?ann'"
 
 
 @pytest.fixture(autouse=True)
@@ -142,6 +142,7 @@ async def test_generated_races_pay_one_winner(app, seed):
     """Each pass finds other branches stuck, before or between their steps."""
     draw, paid, passes = random.Random(seed), [], []
     lengths = [draw.randint(1, 3) for _ in range(draw.randint(2, 4))]
+    key = ["pay", "pay-{}"][seed % 2]
     cancels, logs = draw.random() < 0.5, draw.randrange(3)
 
     @app.task(backoff=0)
@@ -163,7 +164,9 @@ async def test_generated_races_pay_one_winner(app, seed):
             task.cancel()
         for line in range(logs):
             await run.step(f"log-{line}", bool)
-        await run.effect(f"pay-{winner}", lambda _: paid.append(winner))
+        await run.effect(key.format(winner), lambda _: paid.append(winner))
+        if not cancels:
+            await asyncio.wait([tasks[free]])
         if len(passes) < 4:
             raise RetryAfter(0)
         return winner

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { type Run } from "caxton-sdk";
 import { cases, gate, replay } from "./serving.js";
 
-function purchase(loser: "overlapping" | "later" | "unfinished", paid: string[]) {
+function purchase(loser: "overlapping" | "later" | "unfinished", paid: string[], key?: string) {
   const settled = gate();
   let passes = 0;
   return async (run: Run) => {
@@ -17,7 +17,7 @@ function purchase(loser: "overlapping" | "later" | "unfinished", paid: string[])
     });
     const winner = await Promise.race(branches);
     if (loser === "unfinished") await run.step("log", () => 0);
-    await run.effect(`pay-${winner}`, () => paid.push(winner));
+    await run.effect(key ?? `pay-${winner}`, () => paid.push(winner));
     settled.open();
     if (!unfinished) await branches[1];
     replay(run);
@@ -38,9 +38,13 @@ cases(0, {
     assert.deepEqual(paid, ["ann"]);
   },
 
+  async "a race keeps its winner if the payment has a fixed key"({ call }) {
+    assert.equal(await call(purchase("later", [], "pay")), "ann");
+  },
+
   async "long: a loser without an entry is not paid"({ call }) {
     const paid: string[] = [];
-    await assert.rejects(call(purchase("unfinished", paid)), /in place of the recorded 'pay-ann'/);
+    await assert.rejects(call(purchase("unfinished", paid)), /in place of the recorded 'ann'/);
     assert.deepEqual(paid, ["ann"]);
   },
 });

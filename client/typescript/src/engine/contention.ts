@@ -28,12 +28,17 @@ export function noteBegun(key: string, lagged: boolean): void {
   if (begunAt.has(nameOf(key))) begunAt.set(nameOf(key), now());
 }
 
+/** Whether any operation has just passed a limiter. This is weak evidence, so it expires. */
+export function isBusy(waited: number): boolean {
+  return waited < OTHER_KEY_MILLIS_MAX && laggedAt > now() - Math.min(waited, QUIET_MILLIS);
+}
+
 /** Whether other runs are passing a limiter at which the watched operation may wait. */
 export function isQueued(key: string, history: object, waited: number): boolean {
   const name = nameOf(key);
   const recently = now() - Math.min(waited, QUIET_MILLIS);
   if (waited > SAME_KEY_MILLIS_MAX) return false;
-  if (waited < OTHER_KEY_MILLIS_MAX && laggedAt > recently) return true;
+  if (isBusy(waited)) return true;
   if (begunAt.get(name)! > recently) return true;
   for (const call of calls) {
     if (call.scope.invocation.history === history || nameOf(call.key) !== name) continue;

@@ -12,7 +12,7 @@ import { type Agent, type Item, Journal } from "./journal.js";
 import { escape, KEY_CHARACTERS_MAX, kindName } from "./keys.js";
 import { StrayOperation } from "./lost-context.js";
 import { OutputWriter } from "./output.js";
-import { replaced } from "./passed-branches.js";
+import { lostRace, replaced } from "./passed-branches.js";
 import { Scheduler } from "./scheduler.js";
 import { current, Operation, outside, Scope } from "./scope.js";
 import { inCallersTrace } from "./spans.js";
@@ -301,6 +301,11 @@ export class Invocation {
     this.scheduler.operations.set(key, operation);
     this.history.reached.add(key);
     scope.queue.add(operation);
+    const winner = scope.queue.passed?.lostCause(key, scope.queue.position);
+    if (winner) {
+      this.replayAgain(`'${winner}' was not reached in time`, scope);
+      throw this.fail(lostRace(winner, key), scope);
+    }
     if (kind === pb.EntryKind.CHILD) this.checkPassedBranches(operation);
     const outer = scope.owner?.origin;
     if (outer) operation.origin.outerTurn = outer.outerTurn || outer.turn;

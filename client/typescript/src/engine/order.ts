@@ -2,7 +2,7 @@
 import { Latch } from "../latch.js";
 import { pb } from "../protocol/index.js";
 import { now } from "../time.js";
-import { isQueued, nameOf, noteBegun, watch } from "./contention.js";
+import { isBusy, isQueued, nameOf, noteBegun, watch } from "./contention.js";
 import type { Entry, History } from "./history.js";
 import * as loweredLimits from "./lowered-limits.js";
 import { PassedBranches } from "./passed-branches.js";
@@ -254,8 +254,9 @@ export class DeliveryQueue<T extends Ticket> {
     const missing = this.#missing();
     // The inserted operation may be the loser of a race, which left no entry.
     if (this.races && first.kind !== pb.EntryKind.VALUE)
-      for (const each of [missing, this.#settled.at(-1)![1]])
-        if (each && !each.origin.insertedAt) this.#notePassed(each.key, each.origin.turn);
+      for (const each of [this.#settled.at(-1)![1], missing])
+        if (each && !each.origin.insertedAt)
+          this.#passedBranches()?.bypass(each.key, each.origin.turn);
     const earlier =
       missing?.origin.turn === turn &&
       missing.origin.insertedAt &&
@@ -324,8 +325,11 @@ export class DeliveryQueue<T extends Ticket> {
       return false;
     }
     // A race looks sequential in the history if its loser left no entry.
-    const patience = this.races && this.#held.length ? this.#patienceMax : this.#patience;
+    const racing = this.races && this.#held.length;
+    const patience = racing ? this.#patienceMax : this.#patience;
     this.deadline ||= now() + patience + 1.5 * missing.origin.lagMillis;
+    if (racing && now() >= this.deadline && isBusy(now() - this.#behindSince))
+      this.deadline = now() + QUEUED_MILLIS;
     if (now() < this.deadline) {
       if (this.open.size) loweredLimits.holders.add(this);
       return true;
@@ -364,11 +368,11 @@ export class DeliveryQueue<T extends Ticket> {
   #pass(head: T): void {
     const { key, outcome } = this.#expected.pop()!;
     const { turn, lagMillis } = this.history.known(head.key).origin;
-    if (turn <= outcome || lagMillis || this.races) this.#notePassed(key, outcome);
+    if (turn <= outcome || lagMillis || this.races) this.#passedBranches()?.add(key, outcome);
   }
 
-  #notePassed(key: string, turn: number): void {
-    if (!this.prefix) (this.passed ??= new PassedBranches(this.history)).add(key, turn);
+  #passedBranches(): PassedBranches | undefined {
+    return this.prefix ? undefined : (this.passed ??= new PassedBranches(this.history));
   }
 
   #skip(head: T, number: number, doubtful: boolean): void {

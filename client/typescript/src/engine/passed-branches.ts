@@ -1,4 +1,4 @@
-// Notices a new effect that the code chose because a replay went on without a slow branch.
+// Notices that the code has made another choice because a replay went on without a slow branch.
 import { FinalFailure } from "../errors.js";
 import { pb } from "../protocol/index.js";
 import { nameOf } from "./contention.js";
@@ -14,6 +14,13 @@ export function replaced(recorded: string, key: string): FinalFailure {
   );
 }
 
+export function lostRace(winner: string, key: string): FinalFailure {
+  return new FinalFailure(
+    `a replay reached '${key}' with another outcome in place of the recorded '${winner}'. ` +
+      "Take a limiter's permit inside the step or effect, and put changes to concurrent code behind run.version",
+  );
+}
+
 /** The items of a batch are independent, so only code that has joined branches is rejected. */
 export class PassedBranches {
   /** For each passed key, the turn after which entries may depend on it. */
@@ -23,10 +30,23 @@ export class PassedBranches {
   #reached = 0;
   /** Further replays have not helped. */
   tolerant = false;
+  /** The first key that an inserted operation has passed. */
+  #bypassed = "";
+  readonly #byOutcome = new Map<number, string>();
 
   constructor(private readonly history: History) {}
 
-  add(key: string, turn: number): void {
+  add(key: string, outcome: number): void {
+    this.#byOutcome.set(outcome, key);
+    this.#note(key, outcome);
+  }
+
+  bypass(key: string, turn: number): void {
+    if (!this.#turns.has(this.#bypassed)) this.#bypassed = key;
+    this.#note(key, turn);
+  }
+
+  #note(key: string, turn: number): void {
     if (turn && !key.includes("caxton-")) this.#turns.set(key, turn);
   }
 
@@ -56,6 +76,17 @@ export class PassedBranches {
   began({ kind, origin }: Entry): void {
     if ([SIGNAL, SLEEP, QUESTION].includes(kind))
       this.#reached = Math.max(this.#reached, origin.turn);
+  }
+
+  /** Returns the passed operation that led to this one before, if another has done so now. */
+  lostCause(key: string, position: number): string | undefined {
+    const origin = this.joined && this.history.entries.get(key)?.origin;
+    if (!origin) return undefined;
+    const cause = this.#byOutcome.get(origin.turn - 1) ?? "";
+    if (origin.turn <= position && this.#turns.has(cause) && !this.history.reached.has(cause))
+      return cause;
+    const isEarly = origin.turn > position + 1 && !origin.lagMillis;
+    return isEarly && this.#turns.has(this.#bypassed) ? this.#bypassed : undefined;
   }
 
   /** Returns the recorded call that a new one in this turn may replace. */

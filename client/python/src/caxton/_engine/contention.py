@@ -35,13 +35,18 @@ def note_begun(key: str, lagged: bool) -> None:
             _begun_at[name] = time.monotonic()
 
 
+def is_busy(waited: float) -> bool:
+    """Whether any operation has just passed a limiter. This is weak evidence, so it expires."""
+    recently = time.monotonic() - min(waited, _QUIET_SECONDS)
+    return waited < _OTHER_KEY_SECONDS_MAX and _begun_at.get(_ANY_LAGGED, -math.inf) > recently
+
+
 def is_queued(key: str, history: object, waited: float) -> bool:
     """Whether other runs are passing a limiter at which the watched operation may wait."""
     if waited > _SAME_KEY_SECONDS_MAX or "caxton-" in key:
         return False
     name, recently = name_of(key), time.monotonic() - min(waited, _QUIET_SECONDS)
-    signs = [name, _ANY_LAGGED] if waited < _OTHER_KEY_SECONDS_MAX else [name]
-    if any(_begun_at.get(each, -math.inf) > recently for each in signs):
+    if is_busy(waited) or _begun_at.get(name, -math.inf) > recently:
         return True
     others = (call for call in list(calls) if call.scope.history is not history)
     if running := any(name_of(call.key) == name for call in others):

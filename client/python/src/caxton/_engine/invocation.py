@@ -21,7 +21,7 @@ from caxton._engine.journal import Agent, Journal
 from caxton._engine.keys import KEY_CHARACTERS_MAX, KeySpace, escape, kind_name
 from caxton._engine.loop_hooks import current_activity
 from caxton._engine.output import OutputWriter
-from caxton._engine.passed_branches import replaced
+from caxton._engine.passed_branches import lost_race, replaced
 from caxton._engine.places import START, place
 from caxton._engine.scheduler import Scheduler
 from caxton._engine.scope import Operation, Scope, Waiter, current_scope
@@ -379,8 +379,6 @@ class Invocation:
             operation = self.scheduler.operations[key] = Operation(scope, key, kind)
             self.history.reached.add(key)
             scope.queue.add(operation, expected=bool(scope.owner) or not self.framework_keys)
-            if scope.queue.passed and not scope.owner and "caxton-" not in key:
-                scope.queue.passed.began(scope.branch(), key)
             if (started := branch_site.get()) or current_scope.get() is not scope:
                 operation.origin.site = call_site()
                 operation.origin.site_is_complete = bool(started)
@@ -390,6 +388,8 @@ class Invocation:
                 operation.origin.outer_turn = scope.framework.unseen_failure()
             if scope.has_joined_threads():
                 operation.origin.after_threads = True
+            if scope.queue.passed and not scope.owner and "caxton-" not in key:
+                self._check_winner(key)
             return operation
 
     def check_choice(self, operation: Operation) -> None:
@@ -407,12 +407,19 @@ class Invocation:
                     self.replay_again(self.root, problem)
                     raise FinalFailure(problem)
 
+    def _check_winner(self, key: str) -> None:
+        root, queue = self.root, self.root.queue
+        queue.passed.began(root.branch(), key)
+        if winner := queue.passed.lost_cause(key, queue.position):
+            self.replay_again(root, f"'{winner}' was not reached in time")
+            raise self.fail(lost_race(winner, key), root)
+
     def _check_passed_branches(self, call: Operation) -> None:
         outer, passed = call, self.root.queue.passed
         while outer.scope.owner:
             outer = outer.scope.owner
         with self.lock:
-            threads = self.root.activity.has_threads()
+            threads = self.root.activity.has_threads() and (passed.lost_permit or not passed.joined)
             if not passed or (threads and outer.origin.site):
                 return
             recorded, rejects = passed.rival(outer.key, outer.origin, threads)

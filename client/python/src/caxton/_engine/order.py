@@ -264,10 +264,10 @@ class DeliveryQueue(Generic[T]):
             return Stall.BEHIND
         # The inserted operation may be the loser of a race, which left no entry.
         if first.kind != pb.ENTRY_KIND_VALUE:
-            if missing and outside_wait():
-                self.passed.add(missing.key, missing.origin.turn)
             if (head := self._heap[0][2]) not in self._inserted and head not in self._added:
-                self.passed.add(head.key, head.origin.turn)
+                self.passed.bypass(head.key, head.origin.turn)
+            if missing and outside_wait():
+                self.passed.bypass(missing.key, missing.origin.turn)
         return self._take(first, in_order=False)
 
     def missing(self) -> Message | None:
@@ -338,10 +338,16 @@ class DeliveryQueue(Generic[T]):
             self._lowered, self._patience = name, 0
             return False
         lag = min(longest, 1.5 * missing.origin.lag_millis / 1000)
-        # A race looks sequential in the history if its loser left no entry.
-        branched = not self.deadline and any(each.origin.site for each in self._held)
-        patience = _PATIENCE_SECONDS if branched else self._patience
-        self.deadline = self.deadline or time.monotonic() + patience + lag
+        if not self.deadline:
+            # A race looks sequential in the history if its loser left no entry.
+            patience = _PATIENCE_SECONDS if self._holds_branch() else self._patience
+            self.deadline = time.monotonic() + patience + lag
+        elif (
+            time.monotonic() >= self.deadline
+            and self._holds_branch()
+            and contention.is_busy(waited)
+        ):
+            self.deadline = time.monotonic() + _QUEUED_SECONDS
         if time.monotonic() < self.deadline:
             if self.open:
                 lowered_limits.note_holder(self)
@@ -353,9 +359,14 @@ class DeliveryQueue(Generic[T]):
         self._patience = 0
         return False
 
+    def _holds_branch(self) -> bool:
+        return any(each.origin.site for each in self._held)
+
     def _pass(self, doubtful: bool) -> None:
         missing = self._expected.popleft()
         if doubtful:
+            if not self.passed:
+                self.passed.lost_permit = self._holds_permit(missing)
             self.passed.add(missing.key, missing.outcome)
 
     def _skip(self, head: T, number: int, doubtful: bool) -> None:

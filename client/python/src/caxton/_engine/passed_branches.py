@@ -1,4 +1,4 @@
-"""Notices a new effect that the code chose because a replay went on without a slow branch."""
+"""Notices that the code has made another choice because a replay went on without a slow branch."""
 
 import math
 
@@ -19,6 +19,14 @@ def replaced(recorded: str, key: str) -> FinalFailure:
     )
 
 
+def lost_race(winner: str, key: str) -> FinalFailure:
+    return FinalFailure(
+        f"a replay reached '{key}' with another outcome in place of the recorded '{winner}'. "
+        "Take a limiter's permit inside the step or effect, and put changes to concurrent code "
+        "behind run.version"
+    )
+
+
 class PassedBranches:
     """The items of a batch are independent, so only code that has joined branches is rejected."""
 
@@ -28,9 +36,14 @@ class PassedBranches:
         self.observer = 0
         # Further replays have not helped.
         self.tolerant = False
+        # A sibling may have held the permit of the first passed operation.
+        self.lost_permit = False
+        # The first key that an inserted operation has passed.
+        self._bypassed = ""
+        self._by_outcome: dict[int, str] = {}
         # For each passed key, the turn after which entries may depend on it.
         self._turns: dict[str, int] = {}
-        self._joined = False
+        self.joined = False
         self._first = math.inf
         # The turn of the latest recorded wait that the code has reached since the join.
         self._reached = 0
@@ -38,12 +51,21 @@ class PassedBranches:
     def __bool__(self) -> bool:
         return bool(self._turns)
 
-    def add(self, key: str, turn: int) -> None:
+    def add(self, key: str, outcome: int) -> None:
+        self._by_outcome[outcome] = key
+        self._note(key, outcome)
+
+    def bypass(self, key: str, turn: int) -> None:
+        if self._bypassed not in self._turns:
+            self._bypassed = key
+        self._note(key, turn)
+
+    def _note(self, key: str, turn: int) -> None:
         if turn and "caxton-" not in key:
             self._turns[key], self._first = turn, min(turn, self._first)
 
     def arrived_in_time(self, key: str) -> None:
-        if not self._joined:
+        if not self.joined:
             self.discard(key)
 
     def discard(self, key: str) -> None:
@@ -55,16 +77,27 @@ class PassedBranches:
         recorded = self._history.entries.get(key)
         if recorded and recorded.origin.turn <= self._first:
             return
-        self._joined |= self.observer not in (0, site)
-        if self._joined and recorded and recorded.kind in _WAITS:
+        self.joined |= self.observer not in (0, site)
+        if self.joined and recorded and recorded.kind in _WAITS:
             self._reached = max(self._reached, recorded.origin.turn)
+
+    def lost_cause(self, key: str, position: int) -> str:
+        """Returns the passed operation that led to this one before, if another has done so now."""
+        if not self.joined or not (recorded := self._history.entries.get(key)):
+            return ""
+        origin = recorded.origin
+        cause = self._by_outcome.get(origin.turn - 1, "")
+        if origin.turn <= position and cause in self._turns and cause not in self._history.reached:
+            return cause
+        is_early = origin.turn > position + 1 and not origin.lag_millis
+        return self._bypassed if is_early and self._bypassed in self._turns else ""
 
     def rival(self, key: str, origin: Message, threads: bool) -> tuple[str, bool]:
         """Returns the recorded call that a new one may replace, and whether to reject it."""
         history = self._history
         if self._first > origin.turn or key in history.entries:
             return "", False
-        if not self._joined and (self.tolerant or history.reached.issuperset(self._turns)):
+        if not self.joined and (self.tolerant or history.reached.issuperset(self._turns)):
             return "", False
         passed, sibling = min(self._turns, key=self._turns.__getitem__), ""
         for each in history.begun_in(""):
@@ -77,11 +110,11 @@ class PassedBranches:
             if not removed and (each.kind in _CALLS or history.has_acted_in(each.key)):
                 batched = 0 != origin.site == each.origin.site and name == name_of(key)
                 if not batched:
-                    return each.key, self._joined
+                    return each.key, self.joined
                 sibling = each.key
         if not sibling:
             self._clear()
         return sibling, False
 
     def _clear(self) -> None:
-        self._turns, self._first, self._joined, self.observer = {}, math.inf, False, 0
+        self._turns, self._first, self.joined, self.observer = {}, math.inf, False, 0

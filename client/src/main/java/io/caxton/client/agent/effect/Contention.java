@@ -8,6 +8,10 @@ import java.util.concurrent.ConcurrentHashMap;
 /** Tells a branch that queues behind other runs from one that a code change has removed. */
 final class Contention {
   private static final long QUIET_MILLIS = 5_000;
+  private static final long BUSY_MILLIS_MAX = 60_000;
+
+  /** Every thread has some lag, even without a limiter. */
+  private static final long LAG_MILLIS_MIN = 1_000;
 
   /** The latest use of a name, and the time of the latest use by any other run. */
   private record Use(String run, long millis, long otherMillis) {
@@ -20,6 +24,8 @@ final class Contention {
       CacheBuilder.newBuilder().maximumSize(10_000).<String, Use>build().asMap();
   private static final Map<Operation, String> RUNNING = new ConcurrentHashMap<>();
 
+  private static volatile long laggedMillis = -Threads.FOREVER;
+
   private Contention() {}
 
   static void note(Operation operation) {
@@ -31,7 +37,15 @@ final class Contention {
                 run, Threads.millis(), last == null ? -Threads.FOREVER : last.millisExcept(run)));
   }
 
+  /** Whether any call has just passed a limiter. This is weak evidence, so it expires. */
+  static boolean isBusy(long waitedMillis) {
+    return waitedMillis < BUSY_MILLIS_MAX && laggedMillis > Threads.millis() - QUIET_MILLIS;
+  }
+
   static void running(Operation operation) {
+    if (operation.origin.getLagMillis() > LAG_MILLIS_MIN) {
+      laggedMillis = Threads.millis();
+    }
     RUNNING.put(operation, Keys.withoutDigits(operation.key));
   }
 

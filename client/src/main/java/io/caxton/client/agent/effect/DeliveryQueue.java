@@ -88,9 +88,6 @@ final class DeliveryQueue {
     expected.began(operation);
     expiredWaits.began();
     RecordedEffect known = history.entries.get(operation.key);
-    if (Thread.currentThread().equals(operation.scope.main)) {
-      expected.passed.handlerBegan(operation);
-    }
     if (replaying
         && known == null
         && operation.kind == EntryKind.ENTRY_KIND_EFFECT
@@ -322,6 +319,7 @@ final class DeliveryQueue {
       return Status.EARLY;
     }
     expiredWaits.delivering(operation);
+    expected.passed.delivering(operation);
     if (operation.kind == EntryKind.ENTRY_KIND_SIGNAL) {
       lastSignal = Math.max(lastSignal, operation.number);
     }
@@ -334,9 +332,9 @@ final class DeliveryQueue {
       position = Math.max(position, operation.number);
     } else if (operation.origin.getSite() != 0 && operation.kind != EntryKind.ENTRY_KIND_VALUE) {
       // The inserted operation may be the loser of a race, which left no entry.
-      Stream.of(expected.missing(), history.entries.get(heap.element().operation.key))
+      Stream.of(history.entries.get(heap.element().operation.key), expected.missing())
           .filter(each -> each != null && each.getOrigin().getInsertedAt() == 0)
-          .forEach(each -> expected.passed.add(each, each.getOrigin().getTurn()));
+          .forEach(expected.passed::bypass);
     }
     remove(operation);
     reacting = true;

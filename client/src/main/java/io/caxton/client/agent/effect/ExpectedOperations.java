@@ -97,7 +97,7 @@ final class ExpectedOperations {
   void skipPassed(Operation head) {
     while (hasPassed(head)) {
       RecordedEffect skipped = expected.remove();
-      passed.add(skipped, skipped.getOutcome());
+      passed.add(skipped, () -> siblingHolds(skipped));
     }
     behindMillis = 0;
   }
@@ -143,6 +143,12 @@ final class ExpectedOperations {
     }
     deadlineMillis =
         behindMillis + (hasLostPermit(missing) ? permitPatienceMillis : PATIENCE_MILLIS + lag);
+    if (now >= deadlineMillis
+        && missing.getOrigin().getSite() != 0
+        && Contention.isBusy(now - behindMillis)
+        && !siblingHolds(missing)) {
+      deadlineMillis = now + QUEUED_CHECK_MILLIS;
+    }
     // After a code change, the same operation may be missing from each turn of a loop.
     patient = Threads.millis() < deadlineMillis;
     return patient;
@@ -163,6 +169,11 @@ final class ExpectedOperations {
                         && history.entries.get(each.key).getOrigin().getTurn()
                             > missing.getOutcome()
                         && Keys.withoutDigits(each.key).equals(name));
+  }
+
+  private boolean siblingHolds(RecordedEffect missing) {
+    String name = Keys.withoutDigits(missing.getKey());
+    return open.stream().anyMatch(each -> Keys.withoutDigits(each.key).equals(name));
   }
 
   /** Whether the code has no thread in sight, and a step or effect was running at the time. */
@@ -235,7 +246,7 @@ final class ExpectedOperations {
       RecordedEffect skipped = expected.remove();
       behindMillis = 0;
       if (!onlyNested) {
-        passed.add(skipped, skipped.getOutcome());
+        passed.add(skipped, () -> siblingHolds(skipped));
       }
       if (overlaps(head, skipped)) {
         overtaken.add(skipped.getKey());

@@ -332,6 +332,7 @@ final class Invocation {
                               || each.caller.equals(root.main));
       scope.queue().add(operation, isReplayed(scope));
       substitutions.began(operation);
+      scope.queue().expected.passed.began(operation);
     }
     Contention.note(operation);
     if (scope.isRoot() && isReplayed(scope)) {

@@ -2,18 +2,24 @@ package io.caxton.client.agent.effect;
 
 import io.caxton.client.agent.FinalFailure;
 import io.caxton.v1.EntryKind;
+import io.caxton.v1.Origin;
 import io.caxton.v1.RecordedEffect;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /**
- * Notices a new effect that the code chose because a replay went on without a slow thread. The
- * items of a batch are independent, so only the handler's own thread is suspect.
+ * Notices that the code has made another choice because a replay went on without a slow thread. The
+ * items of a batch are independent, so only a thread that has joined others is suspect.
  */
 final class PassedBranches {
+  private static final String ADVICE =
+      ". Take a limiter's permit inside the step or effect, and put changes to concurrent code"
+          + " behind run.version";
   private static final Set<EntryKind> WAITS =
       Set.of(
           EntryKind.ENTRY_KIND_SIGNAL, EntryKind.ENTRY_KIND_SLEEP, EntryKind.ENTRY_KIND_QUESTION);
@@ -23,33 +29,115 @@ final class PassedBranches {
   /** For each passed key, the turn after which entries may depend on it. */
   private final Map<String, Integer> turns = new HashMap<>();
 
-  /** The turn of the latest recorded wait that the handler's own thread has reached. */
+  /** The turn of the latest recorded wait that such a thread has reached. */
   private int reached;
 
-  private boolean joined;
+  private final Map<Integer, String> byOutcome = new HashMap<>();
+  private final Set<Thread> joiners = new HashSet<>();
+
+  /** The keys of the operations that those threads began. */
+  private final Set<String> suspects = new HashSet<>();
+
+  private RecordedEffect firstPassed;
+  private Operation lastDelivered;
+
+  /** The first key that an inserted operation has passed. */
+  private String bypassed = "";
+
+  /** A sibling may have held the permit of the first passed operation. */
+  private boolean lostPermit;
 
   PassedBranches(History history) {
     this.history = history;
   }
 
-  void add(RecordedEffect entry, int turn) {
+  void add(RecordedEffect entry, BooleanSupplier siblingHolds) {
+    if (turns.isEmpty()) {
+      lostPermit = siblingHolds.getAsBoolean();
+    }
+    byOutcome.put(entry.getOutcome(), entry.getKey());
+    note(entry, entry.getOutcome());
+  }
+
+  void bypass(RecordedEffect entry) {
+    bypassed = turns.containsKey(bypassed) ? bypassed : entry.getKey();
+    note(entry, entry.getOrigin().getTurn());
+  }
+
+  private void note(RecordedEffect entry, int turn) {
     if (turn > 0 && entry.getOrigin().getSite() != 0) {
+      firstPassed = turns.isEmpty() ? entry : firstPassed;
       turns.put(entry.getKey(), turn);
     }
   }
 
+  void delivering(Operation operation) {
+    lastDelivered = operation;
+  }
+
   void arrivedInTime(String key) {
-    if (!joined) {
+    if (joiners.isEmpty()) {
       turns.remove(key);
     }
   }
 
-  void handlerBegan(Operation operation) {
-    int turn = history.find(operation.key).map(each -> each.getOrigin().getTurn()).orElse(0);
-    if (!turns.isEmpty()) {
-      joined = joined || turn == 0 || turn > Collections.min(turns.values());
-      reached = WAITS.contains(operation.kind) ? Math.max(reached, turn) : reached;
+  /** Ends the attempt if a passed operation led to this one before, and another has done so now. */
+  void began(Operation operation) {
+    Scope scope = operation.scope;
+    if (turns.isEmpty() || !scope.isRoot() || !hasJoined(operation)) {
+      return;
     }
+    Origin origin =
+        history
+            .find(operation.key)
+            .map(RecordedEffect::getOrigin)
+            .orElse(Origin.getDefaultInstance());
+    int turn = origin.getTurn();
+    if (turn > 0 && turn <= firstPassed.getOrigin().getTurn()) {
+      return;
+    }
+    joiners.add(Thread.currentThread());
+    suspects.add(operation.key);
+    reached = WAITS.contains(operation.kind) ? Math.max(reached, turn) : reached;
+
+    int position = scope.queue().position;
+    String cause = byOutcome.getOrDefault(turn - 1, "");
+    boolean isLate = turn <= position && !history.reached.contains(cause);
+    String winner = isLate ? cause : turn > position + 1 ? bypassed : "";
+    if (turns.containsKey(winner)) {
+      String problem =
+          "a replay reached '%s' with another outcome in place of the recorded '%s'"
+              .formatted(operation.key, winner);
+      reject(scope, new FinalFailure(problem + ADVICE));
+    }
+  }
+
+  /** The next item of a batch also reacts to another thread, but it has a known site. */
+  private boolean hasJoined(Operation operation) {
+    Thread thread = Thread.currentThread();
+    if (thread.equals(operation.scope.main) || joiners.contains(thread)) {
+      return true;
+    }
+    int site = operation.origin.getSite();
+    return !lostPermit
+        && lastDelivered != null
+        && lastDelivered.caller != null
+        && !thread.equals(lastDelivered.caller)
+        && site != lastDelivered.origin.getSite()
+        && site != firstPassed.getOrigin().getSite()
+        && !isLikeFirstPassed(operation.key);
+  }
+
+  private boolean isLikeFirstPassed(String key) {
+    return Keys.withoutDigits(key).equals(Keys.withoutDigits(firstPassed.getKey()));
+  }
+
+  private void reject(Scope scope, FinalFailure failure) {
+    // An inserted operation comes first in every replay, so another one would not help.
+    if (!turns.containsKey(bypassed)) {
+      scope.live.replayIfAllowed(scope, failure.getMessage());
+    }
+    throw scope.live.fail(failure, scope);
   }
 
   /** Ends the attempt if this new effect or child may replace a recorded one. */
@@ -63,22 +151,16 @@ final class PassedBranches {
             .filter(each -> each.inner != null && call.scope.prefix.startsWith(each.inner.prefix))
             .findFirst()
             .orElse(call);
-    if (outer.origin.getSite() == 0 && history.find(outer.key).isEmpty()) {
-      Optional<FinalFailure> failure =
-          rival(outer.origin.getTurn()).map(each -> replaced(each, outer));
-      if (failure.isPresent()) {
-        live.replayIfAllowed(call.scope, failure.get().getMessage());
-        throw live.fail(failure.get(), call.scope);
-      }
+    if (suspects.contains(outer.key) && history.find(outer.key).isEmpty()) {
+      rival(outer.origin).ifPresent(each -> reject(call.scope, replaced(each, outer)));
     }
   }
 
   static FinalFailure replaced(RecordedEffect recorded, Operation effect) {
     return new FinalFailure(
-        ("a replay began effect '%s' in place of the recorded '%s'. Take a limiter's permit"
-                + " inside the step or effect, and put changes to concurrent code behind"
-                + " run.version")
-            .formatted(effect.key, recorded.getKey()));
+        "a replay began effect '%s' in place of the recorded '%s'"
+                .formatted(effect.key, recorded.getKey())
+            + ADVICE);
   }
 
   private boolean hasActed(RecordedEffect entry) {
@@ -86,21 +168,26 @@ final class PassedBranches {
         || history.begunIn(entry.getKey() + '/').stream().anyMatch(this::hasActed);
   }
 
-  private Optional<RecordedEffect> rival(int turn) {
+  private Optional<RecordedEffect> rival(Origin call) {
     int first = Collections.min(turns.values());
-    if (first > turn) {
+    if (first > call.getTurn()) {
       return Optional.empty();
     }
     Optional<RecordedEffect> rival =
         history.begunIn("").stream()
             .filter(this::hasActed)
-            .filter(each -> each.getOrigin().getSite() == 0 && each.getOrigin().getTurn() > first)
+            .filter(
+                each ->
+                    each.getOrigin().getSite() == 0
+                        || (call.getSite() != 0 && !isLikeFirstPassed(each.getKey())))
+            .filter(each -> each.getOrigin().getTurn() > first)
             .filter(each -> each.getOutcome() == 0 || each.getOutcome() >= reached)
             .filter(each -> !history.reached.contains(each.getKey()))
             .findFirst();
     if (rival.isEmpty()) {
       turns.clear();
-      joined = false;
+      joiners.clear();
+      suspects.clear();
     }
     return rival;
   }
