@@ -69,8 +69,17 @@ class ConcurrentHandlersTest extends WorkflowTestBase {
     assertThat(calls).containsExactly("bob", "ann", "bob", "ann");
   }
 
-  @Test
-  void shouldNotRestartAStepThatInvokeAnyCancelled() throws Exception {
+  private String hang(boolean wraps) throws Exception {
+    try {
+      return gate.complete(note("slow")) + new CompletableFuture<String>().get();
+    } catch (InterruptedException interrupt) {
+      throw wraps ? new IllegalStateException(interrupt) : interrupt;
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldNotRestartAStepThatInvokeAnyCancelled(boolean wraps) throws Exception {
     RunHandle<String> handle =
         start(
             (run, input) -> {
@@ -78,13 +87,7 @@ class ConcurrentHandlersTest extends WorkflowTestBase {
                 note(
                     pool.invokeAny(
                         List.of(
-                            () ->
-                                run.step(
-                                    "slow",
-                                    String.class,
-                                    () ->
-                                        gate.complete(note("slow"))
-                                            + new CompletableFuture<String>().get()),
+                            () -> run.step("slow", String.class, () -> hang(wraps)),
                             () -> run.signal("unused", "go", String.class),
                             () -> run.step("é@x", String.class, () -> "not " + gate.get()))));
               }

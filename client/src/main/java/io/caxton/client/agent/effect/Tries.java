@@ -12,18 +12,22 @@ import io.caxton.client.trace.TrySpan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 
 /** What steps and effects have in common: running user code, and deciding when to run it again. */
 final class Tries {
+  private static final int CAUSES_MAX = 16;
   private static final long PAUSE_MILLIS_MAX = 60_000;
   private static final long ATTEMPT_PAUSE_MILLIS = 200;
   private static final String POOL_ADVICE =
@@ -205,7 +209,7 @@ final class Tries {
   }
 
   private ExecutionException failure(Throwable thrown) {
-    if (thrown instanceof InterruptedException
+    if (isInterrupt(thrown)
         && Thread.currentThread().equals(operation.caller)
         && !operation.caller.equals(operation.scope.main)) {
       Thread.currentThread().interrupt();
@@ -218,6 +222,17 @@ final class Tries {
     }
     Throwables.throwIfInstanceOf(thrown, Error.class);
     return new ExecutionException("", thrown);
+  }
+
+  /**
+   * Code often wraps the exception without restoring the flag. A future reports another thread's.
+   */
+  private static boolean isInterrupt(Throwable thrown) {
+    return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
+        .limit(CAUSES_MAX)
+        .takeWhile(
+            each -> !(each instanceof ExecutionException || each instanceof CompletionException))
+        .anyMatch(InterruptedException.class::isInstance);
   }
 
   private long limitMillis() {
