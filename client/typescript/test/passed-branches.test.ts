@@ -5,13 +5,15 @@ import { cases, gate, replay } from "./serving.js";
 
 function purchase(loser: "overlapping" | "later" | "unfinished", paid: string[], key?: string) {
   const settled = gate();
+  const outside = gate();
+  void settled.opened.then(() => setTimeout(outside.open, 50));
   let passes = 0;
   return async (run: Run) => {
     const pass = ++passes;
     const unfinished = pass === 1 && loser === "unfinished";
     const branches = ["ann", "bob"].map(async (name) => {
       if (name === "ann" ? pass === 2 : unfinished) await gate().opened;
-      if (name === "bob" && loser === "later") await settled.opened;
+      if (name === "bob" && loser === "later") await outside.opened;
       await run.step(name, () => (name === "bob" ? settled.opened : undefined));
       return name;
     });
@@ -26,7 +28,7 @@ function purchase(loser: "overlapping" | "later" | "unfinished", paid: string[],
 }
 
 cases(0, {
-  async "a race keeps its payee if the loser began after the payment"({ call }) {
+  async "long: a race keeps its payee if the loser began after the payment"({ call }) {
     const paid: string[] = [];
     assert.equal(await call(purchase("later", paid)), "ann");
     assert.deepEqual(paid, ["ann"]);

@@ -68,7 +68,9 @@ function review(): void {
 }
 
 function detect(running: string[]): void {
-  const stuck = [...waits.values()].filter(({ since }) => now() - since > STUCK_MILLIS);
+  const stuck = [...waits.values()].filter(
+    ({ key, begun, since }) => !begun.has(key) && now() - since > STUCK_MILLIS,
+  );
   const wanted = new Set(stuck.map(({ key }) => nameOf(key)));
   if (stuck.length < 2 || running.some((name) => wanted.has(name))) return;
   const begun = stuck.flatMap((each) => [...each.begun].map(nameOf));

@@ -323,7 +323,8 @@ export class Invocation {
     if (!passed || this.history.entries.has(call.key)) return;
     let outer = call;
     while (outer.scope.owner) outer = outer.scope.owner;
-    const recorded = !this.history.entries.has(outer.key) && passed.rival(outer.origin.turn);
+    const recorded =
+      !this.history.entries.has(outer.key) && passed.rival(outer.origin.turn, outer.origin.site);
     if (!recorded) return;
     this.replayAgain(`'${recorded}' was not reached in time`, call.scope);
     if (passed.joined) throw this.fail(replaced(recorded, outer.key), call.scope);

@@ -256,7 +256,7 @@ export class DeliveryQueue<T extends Ticket> {
     if (this.races && first.kind !== pb.EntryKind.VALUE)
       for (const each of [this.#settled.at(-1)![1], missing])
         if (each && !each.origin.insertedAt)
-          this.#passedBranches()?.bypass(each.key, each.origin.turn);
+          this.#passedBranches()?.bypass(each.key, each.origin.turn, first.origin.site);
     const earlier =
       missing?.origin.turn === turn &&
       missing.origin.insertedAt &&
@@ -368,7 +368,7 @@ export class DeliveryQueue<T extends Ticket> {
   #pass(head: T): void {
     const { key, outcome } = this.#expected.pop()!;
     const { turn, lagMillis } = this.history.known(head.key).origin;
-    if (turn <= outcome || lagMillis || this.races) this.#passedBranches()?.add(key, outcome);
+    if (turn <= outcome || lagMillis) this.#passedBranches()?.add(key, outcome);
   }
 
   #passedBranches(): PassedBranches | undefined {

@@ -32,6 +32,8 @@ export class PassedBranches {
   tolerant = false;
   /** The first key that an inserted operation has passed. */
   #bypassed = "";
+  /** Another call from one of these is the same addition in another item. */
+  readonly #addedSites = new Set<number | undefined>();
   readonly #byOutcome = new Map<number, string>();
 
   constructor(private readonly history: History) {}
@@ -41,7 +43,8 @@ export class PassedBranches {
     this.#note(key, outcome);
   }
 
-  bypass(key: string, turn: number): void {
+  bypass(key: string, turn: number, site?: number): void {
+    if (site) this.#addedSites.add(site);
     if (!this.#turns.has(this.#bypassed)) this.#bypassed = key;
     this.#note(key, turn);
   }
@@ -90,7 +93,8 @@ export class PassedBranches {
   }
 
   /** Returns the recorded call that a new one in this turn may replace. */
-  rival(turn: number): string | undefined {
+  rival(turn: number, site?: number): string | undefined {
+    if (this.#addedSites.has(site)) return undefined;
     const { history } = this;
     if (!this.joined && (this.tolerant || this.#haveBegun())) return undefined;
     const [passed, first] = [...this.#turns].reduce((a, b) => (b[1] < a[1] ? b : a));

@@ -82,7 +82,8 @@ class Gridlock:
             self._names, self._next_review = set(), now + _COOLDOWN_SECONDS
 
     def _detect(self, now: float, running: set[str]) -> None:
-        stuck = [each for each in self._waits.values() if now - each.since > _STUCK_SECONDS]
+        waits = (each for each in self._waits.values() if each.key not in each.begun)
+        stuck = [each for each in waits if now - each.since > _STUCK_SECONDS]
         wanted = {contention.name_of(each.key) for each in stuck}
         if len(stuck) < 2 or wanted & running:
             return

@@ -264,6 +264,7 @@ class DeliveryQueue(Generic[T]):
             return Stall.BEHIND
         # The inserted operation may be the loser of a race, which left no entry.
         if first.kind != pb.ENTRY_KIND_VALUE:
+            self.passed.added_sites.add(first.origin.site)
             if (head := self._heap[0][2]) not in self._inserted and head not in self._added:
                 self.passed.bypass(head.key, head.origin.turn)
             if missing and outside_wait():

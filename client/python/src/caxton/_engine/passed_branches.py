@@ -40,6 +40,8 @@ class PassedBranches:
         self.lost_permit = False
         # The first key that an inserted operation has passed.
         self._bypassed = ""
+        # Another call from one of these is the same addition in another item.
+        self.added_sites: set[int] = set()
         self._by_outcome: dict[int, str] = {}
         # For each passed key, the turn after which entries may depend on it.
         self._turns: dict[str, int] = {}
@@ -95,7 +97,8 @@ class PassedBranches:
     def rival(self, key: str, origin: Message, threads: bool) -> tuple[str, bool]:
         """Returns the recorded call that a new one may replace, and whether to reject it."""
         history = self._history
-        if self._first > origin.turn or key in history.entries:
+        is_addition = origin.site and origin.site in self.added_sites
+        if is_addition or self._first > origin.turn or key in history.entries:
             return "", False
         if not self.joined and (self.tolerant or history.reached.issuperset(self._turns)):
             return "", False

@@ -116,7 +116,9 @@ final class Gridlock {
 
   private void detect(long now) {
     List<Wait> stuck =
-        waits.values().stream().filter(each -> now - each.since > STUCK_MILLIS).toList();
+        waits.values().stream()
+            .filter(each -> !each.begun.contains(each.key) && now - each.since > STUCK_MILLIS)
+            .toList();
     Set<String> wanted = stuck.stream().map(Wait::name).collect(Collectors.toSet());
     if (stuck.size() < 2 || Contention.isRunning(wanted)) {
       return;

@@ -38,6 +38,9 @@ final class PassedBranches {
   /** The keys of the operations that those threads began. */
   private final Set<String> suspects = new HashSet<>();
 
+  /** Another call from one of these is the same addition in another item. */
+  final Set<Integer> addedSites = new HashSet<>();
+
   private RecordedEffect firstPassed;
   private Operation lastDelivered;
 
@@ -170,7 +173,7 @@ final class PassedBranches {
 
   private Optional<RecordedEffect> rival(Origin call) {
     int first = Collections.min(turns.values());
-    if (first > call.getTurn()) {
+    if (first > call.getTurn() || addedSites.contains(call.getSite())) {
       return Optional.empty();
     }
     Optional<RecordedEffect> rival =
