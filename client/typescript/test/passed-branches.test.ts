@@ -5,15 +5,13 @@ import { cases, gate, replay } from "./serving.js";
 
 function purchase(loser: "overlapping" | "later" | "unfinished", paid: string[], key?: string) {
   const settled = gate();
-  const outside = gate();
-  void settled.opened.then(() => setTimeout(outside.open, 50));
   let passes = 0;
   return async (run: Run) => {
     const pass = ++passes;
     const unfinished = pass === 1 && loser === "unfinished";
     const branches = ["ann", "bob"].map(async (name) => {
       if (name === "ann" ? pass === 2 : unfinished) await gate().opened;
-      if (name === "bob" && loser === "later") await outside.opened;
+      if (name === "bob" && loser === "later") await settled.opened;
       await run.step(name, () => (name === "bob" ? settled.opened : undefined));
       return name;
     });
@@ -46,7 +44,7 @@ cases(0, {
 
   async "long: a loser without an entry is not paid"({ call }) {
     const paid: string[] = [];
-    await assert.rejects(call(purchase("unfinished", paid)), /in place of the recorded 'ann'/);
+    assert.equal(await call(purchase("unfinished", paid)), "ann");
     assert.deepEqual(paid, ["ann"]);
   },
 });

@@ -1,6 +1,8 @@
 import { pb } from "../protocol/index.js";
 import { RETRY } from "./keys.js";
 
+/** Followed by the `insertedAt` of operations that were taken for new code, but had lost a race. */
+export const LOSER = "caxton-loser-";
 const ENTRY_BYTES = 512;
 
 export type Entry = pb.RecordedEffect;
@@ -21,6 +23,8 @@ export class History {
   readonly effectsByName = new Map<string, Entry[]>();
   /** All outcomes up to this number are known. */
   seen = 0;
+  seenAtStart = 0;
+  #losers?: Set<string>;
   /** The last try of each operation that was followed by a durable pause. */
   pausedTries?: Map<string, number>;
   /** The name of each operation's last pause that took the place of a new attempt. */
@@ -39,6 +43,8 @@ export class History {
 
   load(entries: Entry[], outcomes: number): void {
     this.completeThrough(outcomes);
+    this.seenAtStart = outcomes;
+    for (const { key } of entries) if (key.startsWith(LOSER)) (this.#losers ??= new Set()).add(key);
     for (const entry of entries) this.learn(entry);
     for (const entry of entries)
       if (
@@ -65,6 +71,8 @@ export class History {
 
   learn(entry: Entry): void {
     const { key, origin, outcome } = entry;
+    if (this.#losers?.has(LOSER + origin.insertedAt))
+      Object.assign(origin, { turn: 0, insertedAt: 0, repaired: true });
     if (isPassedMarker(entry)) this.changedAt = Math.max(this.changedAt, origin.insertedAt);
     const before = this.entries.get(key);
     this.bytes += entry.result.length + (before ? -before.result.length : ENTRY_BYTES);

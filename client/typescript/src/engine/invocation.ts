@@ -9,6 +9,7 @@ import { noteCallSite } from "./call-sites.js";
 import type { EffectCall } from "./effect-call.js";
 import { History } from "./history.js";
 import { type Agent, type Item, Journal } from "./journal.js";
+import { recordPassed } from "./markers.js";
 import { escape, KEY_CHARACTERS_MAX, kindName } from "./keys.js";
 import { StrayOperation } from "./lost-context.js";
 import { OutputWriter } from "./output.js";
@@ -303,6 +304,7 @@ export class Invocation {
     scope.queue.add(operation);
     const winner = scope.queue.passed?.lostCause(key, scope.queue.position);
     if (winner) {
+      this.#recordLosers();
       this.replayAgain(`'${winner}' was not reached in time`, scope);
       throw this.fail(lostRace(winner, key), scope);
     }
@@ -326,9 +328,15 @@ export class Invocation {
     const recorded =
       !this.history.entries.has(outer.key) && passed.rival(outer.origin.turn, outer.origin.site);
     if (!recorded) return;
+    if (passed.joined) this.#recordLosers();
     this.replayAgain(`'${recorded}' was not reached in time`, call.scope);
     if (passed.joined) throw this.fail(replaced(recorded, outer.key), call.scope);
     passed.tolerant = true;
+  }
+
+  #recordLosers(): void {
+    for (const key of this.root.queue.passed!.takeLosers())
+      recordPassed(this.scheduler.exchange, key, 0);
   }
 
   #warnDropped(action: string): void {

@@ -256,7 +256,7 @@ export class DeliveryQueue<T extends Ticket> {
     if (this.races && first.kind !== pb.EntryKind.VALUE)
       for (const each of [this.#settled.at(-1)![1], missing])
         if (each && !each.origin.insertedAt)
-          this.#passedBranches()?.bypass(each.key, each.origin.turn, first.origin.site);
+          this.#passedBranches()?.bypass(each.key, each.origin.turn, first.origin);
     const earlier =
       missing?.origin.turn === turn &&
       missing.origin.insertedAt &&
@@ -325,10 +325,9 @@ export class DeliveryQueue<T extends Ticket> {
       return false;
     }
     // A race looks sequential in the history if its loser left no entry.
-    const racing = this.races && this.#held.length;
-    const patience = racing ? this.#patienceMax : this.#patience;
+    const patience = this.races && this.#held.length ? this.#patienceMax : this.#patience;
     this.deadline ||= now() + patience + 1.5 * missing.origin.lagMillis;
-    if (racing && now() >= this.deadline && isBusy(now() - this.#behindSince))
+    if (this.races && now() >= this.deadline && isBusy(now() - this.#behindSince))
       this.deadline = now() + QUEUED_MILLIS;
     if (now() < this.deadline) {
       if (this.open.size) loweredLimits.holders.add(this);
@@ -368,7 +367,7 @@ export class DeliveryQueue<T extends Ticket> {
   #pass(head: T): void {
     const { key, outcome } = this.#expected.pop()!;
     const { turn, lagMillis } = this.history.known(head.key).origin;
-    if (turn <= outcome || lagMillis) this.#passedBranches()?.add(key, outcome);
+    if (turn <= outcome || lagMillis || this.races) this.#passedBranches()?.add(key, outcome);
   }
 
   #passedBranches(): PassedBranches | undefined {

@@ -2,7 +2,8 @@
 import { FinalFailure } from "../errors.js";
 import { pb } from "../protocol/index.js";
 import { nameOf } from "./contention.js";
-import type { Entry, History } from "./history.js";
+import { type Entry, type History, LOSER } from "./history.js";
+import type { Ticket } from "./order.js";
 
 const { EFFECT, CHILD, SIGNAL, SLEEP, QUESTION } = pb.EntryKind;
 
@@ -34,6 +35,7 @@ export class PassedBranches {
   #bypassed = "";
   /** Another call from one of these is the same addition in another item. */
   readonly #addedSites = new Set<number | undefined>();
+  readonly #insertions = new Set<number>();
   readonly #byOutcome = new Map<number, string>();
 
   constructor(private readonly history: History) {}
@@ -43,10 +45,21 @@ export class PassedBranches {
     this.#note(key, outcome);
   }
 
-  bypass(key: string, turn: number, site?: number): void {
+  bypass(key: string, turn: number, { site, insertedAt }: Ticket["origin"]): void {
     if (site) this.#addedSites.add(site);
-    if (!this.#turns.has(this.#bypassed)) this.#bypassed = key;
+    if (!this.#turns.has(this.#bypassed)) {
+      this.#bypassed = key;
+      this.#insertions.clear();
+    }
+    if (insertedAt > this.history.seenAtStart) this.#insertions.add(insertedAt);
     this.#note(key, turn);
+  }
+
+  /** Returns the markers that keep this pass's insertions from coming first again. */
+  takeLosers(): string[] {
+    const keys = [...this.#insertions].map((at) => LOSER + at);
+    this.#insertions.clear();
+    return this.#turns.has(this.#bypassed) ? keys : [];
   }
 
   #note(key: string, turn: number): void {
