@@ -58,7 +58,7 @@ async def test_a_race_keeps_its_payee(app, loser, slow_passes, nested):
         return winner
 
     async with app.worker():
-        if 3 in slow_passes or loser == "unfinished":
+        if 3 in slow_passes:
             with pytest.raises(RunFailed, match=REJECTED):
                 await buy.call()
         else:

@@ -17,6 +17,8 @@ def is_passed_marker(entry: Message) -> bool:
 # Ends the key of an entry that withdraws a recorded timeout, or a step that followed it.
 # It is short because a key has at most 128 characters.
 VOID = "/:v"
+# Followed by the `inserted_at` of operations that were taken for new code, but had lost a race.
+LOSER = "caxton-loser-"
 _ENTRY_BYTES = 512
 
 
@@ -27,6 +29,8 @@ class History:
         self.reached: set[str] = set()
         # All outcomes up to this number are known.
         self.seen = 0
+        self.seen_at_start = 0
+        self._losers: set[str] = set()
         # The last try of each operation that was followed by a durable pause.
         self.paused_tries: dict[str, int] = {}
         # The name of each operation's last pause that took the place of a new attempt.
@@ -44,6 +48,8 @@ class History:
 
     def load(self, entries: Sequence[Message], outcomes: int) -> None:
         self.complete_through(outcomes)
+        self.seen_at_start = outcomes
+        self._losers = {entry.key for entry in entries if entry.key.startswith(LOSER)}
         for entry in entries:
             self.learn(entry)
             if is_passed_marker(entry):
@@ -67,6 +73,8 @@ class History:
         return bool(nested) and entry.key[: length - 1] not in self.entries
 
     def learn(self, entry: Message) -> None:
+        if self._losers and f"{LOSER}{entry.origin.inserted_at}" in self._losers:
+            entry.origin.turn, entry.origin.inserted_at, entry.origin.repaired = 0, 0, True
         if entry.origin.turn and entry.key not in self.entries:
             self._by_scope.setdefault(entry.key[: entry.origin.scope_length], []).append(entry.key)
         before = self.entries.get(entry.key)

@@ -20,6 +20,7 @@ from caxton._engine.history import History
 from caxton._engine.journal import Agent, Journal
 from caxton._engine.keys import KEY_CHARACTERS_MAX, KeySpace, escape, kind_name
 from caxton._engine.loop_hooks import current_activity
+from caxton._engine.markers import record_passed
 from caxton._engine.output import OutputWriter
 from caxton._engine.passed_branches import lost_race, replaced
 from caxton._engine.places import START, place
@@ -411,8 +412,13 @@ class Invocation:
         root, queue = self.root, self.root.queue
         queue.passed.began(root.branch(), key)
         if winner := queue.passed.lost_cause(key, queue.position):
+            self._record_losers()
             self.replay_again(root, f"'{winner}' was not reached in time")
             raise self.fail(lost_race(winner, key), root)
+
+    def _record_losers(self) -> None:
+        for key in self.root.queue.passed.take_losers():
+            record_passed(self.scheduler.exchange, key, 0)
 
     def _check_passed_branches(self, call: Operation) -> None:
         outer, passed = call, self.root.queue.passed
@@ -424,6 +430,8 @@ class Invocation:
                 return
             recorded, rejects = passed.rival(outer.key, outer.origin, threads)
             if recorded:
+                if rejects:
+                    self._record_losers()
                 self.replay_again(call.scope, f"'{recorded}' was not reached in time")
                 if rejects:
                     raise self.fail(replaced(recorded, outer.key), call.scope)

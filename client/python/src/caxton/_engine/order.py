@@ -264,7 +264,7 @@ class DeliveryQueue(Generic[T]):
             return Stall.BEHIND
         # The inserted operation may be the loser of a race, which left no entry.
         if first.kind != pb.ENTRY_KIND_VALUE:
-            self.passed.added_sites.add(first.origin.site)
+            self.passed.inserted(first.origin)
             if (head := self._heap[0][2]) not in self._inserted and head not in self._added:
                 self.passed.bypass(head.key, head.origin.turn)
             if missing and outside_wait():
@@ -345,7 +345,7 @@ class DeliveryQueue(Generic[T]):
             self.deadline = time.monotonic() + patience + lag
         elif (
             time.monotonic() >= self.deadline
-            and self._holds_branch()
+            and (self._holds_branch() or not (self._held or self._holds_permit(missing)))
             and contention.is_busy(waited)
         ):
             self.deadline = time.monotonic() + _QUEUED_SECONDS

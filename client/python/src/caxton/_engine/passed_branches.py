@@ -3,7 +3,7 @@
 import math
 
 from caxton._engine.contention import name_of
-from caxton._engine.history import History
+from caxton._engine.history import LOSER, History
 from caxton._protocol import Message, pb
 from caxton.errors import FinalFailure
 
@@ -41,7 +41,8 @@ class PassedBranches:
         # The first key that an inserted operation has passed.
         self._bypassed = ""
         # Another call from one of these is the same addition in another item.
-        self.added_sites: set[int] = set()
+        self._added_sites: set[int] = set()
+        self._insertions: set[int] = set()
         self._by_outcome: dict[int, str] = {}
         # For each passed key, the turn after which entries may depend on it.
         self._turns: dict[str, int] = {}
@@ -56,6 +57,18 @@ class PassedBranches:
     def add(self, key: str, outcome: int) -> None:
         self._by_outcome[outcome] = key
         self._note(key, outcome)
+
+    def inserted(self, origin: Message) -> None:
+        self._added_sites.add(origin.site)
+        if self._bypassed not in self._turns:
+            self._insertions.clear()
+        if origin.inserted_at > self._history.seen_at_start:
+            self._insertions.add(origin.inserted_at)
+
+    def take_losers(self) -> list[str]:
+        """Returns the markers that keep this pass's insertions from coming first again."""
+        insertions, self._insertions = sorted(self._insertions), set()
+        return [f"{LOSER}{at}" for at in insertions if self._bypassed in self._turns]
 
     def bypass(self, key: str, turn: int) -> None:
         if self._bypassed not in self._turns:
@@ -97,7 +110,7 @@ class PassedBranches:
     def rival(self, key: str, origin: Message, threads: bool) -> tuple[str, bool]:
         """Returns the recorded call that a new one may replace, and whether to reject it."""
         history = self._history
-        is_addition = origin.site and origin.site in self.added_sites
+        is_addition = origin.site and origin.site in self._added_sites
         if is_addition or self._first > origin.turn or key in history.entries:
             return "", False
         if not self.joined and (self.tolerant or history.reached.issuperset(self._turns)):

@@ -191,7 +191,7 @@ class ConcurrentHandlersTest extends WorkflowTestBase {
               replayOnce(run);
               return "";
             });
-    assertThatThrownBy(() -> handle.result(PATIENCE))
+    assertThatThrownBy(() -> handle.result(Duration.ofMinutes(2)))
         .hasMessageContaining("in place of the recorded 'pay-late'");
     permit.release(100);
     assertThat(calls).containsExactly("late");

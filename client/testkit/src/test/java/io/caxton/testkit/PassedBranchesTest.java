@@ -1,7 +1,6 @@
 package io.caxton.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.caxton.client.durable.WorkflowHandler;
 import java.time.Duration;
@@ -80,13 +79,7 @@ class PassedBranchesTest extends WorkflowTestBase {
               replayOnce(run);
               return winner;
             });
-    Duration patience = Duration.ofMinutes(2);
-    if (loser.equals("unfinished")) {
-      assertThatThrownBy(() -> handle.result(patience))
-          .hasMessageContaining("in place of the recorded");
-    } else {
-      assertThat(handle.result(patience)).isEqualTo("ann");
-    }
+    assertThat(handle.result(Duration.ofMinutes(2))).isEqualTo("ann");
     assertThat(calls).containsExactly("ann");
   }
 

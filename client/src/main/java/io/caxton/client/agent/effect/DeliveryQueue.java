@@ -331,7 +331,7 @@ final class DeliveryQueue {
       heap.remove();
       position = Math.max(position, operation.number);
     } else if (operation.origin.getSite() != 0 && operation.kind != EntryKind.ENTRY_KIND_VALUE) {
-      expected.passed.addedSites.add(operation.origin.getSite());
+      expected.passed.inserted(operation.origin);
       // The inserted operation may be the loser of a race, which left no entry.
       Stream.of(history.entries.get(heap.element().operation.key), expected.missing())
           .filter(each -> each != null && each.getOrigin().getInsertedAt() == 0)

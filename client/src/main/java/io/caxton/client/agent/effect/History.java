@@ -20,6 +20,11 @@ import java.util.stream.IntStream;
 
 /** The entries of a run that one invocation of its handler knows. */
 final class History {
+  /**
+   * Followed by the inserted_at of operations that were taken for new code, but had lost a race.
+   */
+  static final String LOSER = "caxton-loser-";
+
   private static final int ENTRY_BYTES = 512;
 
   /** An estimate of the memory that the entries take. */
@@ -37,12 +42,14 @@ final class History {
   /** All outcomes up to this number are known. */
   int seen;
 
+  int seenAtStart;
   long latestWallMillis;
 
   /** The last turn that was recorded before new code added a version marker. */
   int changedAt;
 
   private final Map<String, List<String>> pauses = new HashMap<>();
+  private final Set<String> losers = new HashSet<>();
   private final Set<Integer> ahead = new HashSet<>();
   private final Map<String, List<String>> byScope = new HashMap<>();
   private final List<RecordedEffect> withoutTurn = new ArrayList<>();
@@ -69,6 +76,11 @@ final class History {
 
   void load(GetRunResponse run) {
     completeThrough(run.getRun().getOutcomes());
+    seenAtStart = seen;
+    run.getEntriesList().stream()
+        .map(RecordedEffect::getKey)
+        .filter(key -> key.startsWith(LOSER))
+        .forEach(losers::add);
     for (RecordedEffect entry : run.getEntriesList()) {
       if (entry.getKind() == EntryKind.ENTRY_KIND_BUFFERED_SIGNAL) {
         continue;
@@ -111,6 +123,13 @@ final class History {
   }
 
   void learn(RecordedEffect entry) {
+    if (!losers.isEmpty() && losers.contains(LOSER + entry.getOrigin().getInsertedAt())) {
+      entry =
+          entry.toBuilder()
+              .setOrigin(
+                  entry.getOrigin().toBuilder().clearTurn().clearInsertedAt().setRepaired(true))
+              .build();
+    }
     String key = entry.getKey();
     RecordedEffect before = entries.put(key, entry);
     bytes += size(entry) - size(before);

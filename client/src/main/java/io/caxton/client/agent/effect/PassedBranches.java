@@ -39,7 +39,9 @@ final class PassedBranches {
   private final Set<String> suspects = new HashSet<>();
 
   /** Another call from one of these is the same addition in another item. */
-  final Set<Integer> addedSites = new HashSet<>();
+  private final Set<Integer> addedSites = new HashSet<>();
+
+  private final Set<Integer> insertions = new HashSet<>();
 
   private RecordedEffect firstPassed;
   private Operation lastDelivered;
@@ -60,6 +62,16 @@ final class PassedBranches {
     }
     byOutcome.put(entry.getOutcome(), entry.getKey());
     note(entry, entry.getOutcome());
+  }
+
+  void inserted(Origin origin) {
+    addedSites.add(origin.getSite());
+    if (!turns.containsKey(bypassed)) {
+      insertions.clear();
+    }
+    if (origin.getInsertedAt() > history.seenAtStart) {
+      insertions.add(origin.getInsertedAt());
+    }
   }
 
   void bypass(RecordedEffect entry) {
@@ -136,10 +148,12 @@ final class PassedBranches {
   }
 
   private void reject(Scope scope, FinalFailure failure) {
-    // An inserted operation comes first in every replay, so another one would not help.
-    if (!turns.containsKey(bypassed)) {
-      scope.live.replayIfAllowed(scope, failure.getMessage());
+    if (turns.containsKey(bypassed)) {
+      // These markers keep this pass's insertions from coming first again.
+      insertions.forEach(at -> new VersionMarkers(scope.live).record(History.LOSER + at, 0));
+      insertions.clear();
     }
+    scope.live.replayIfAllowed(scope, failure.getMessage());
     throw scope.live.fail(failure, scope);
   }
 

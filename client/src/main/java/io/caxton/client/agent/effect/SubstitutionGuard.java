@@ -113,7 +113,6 @@ final class SubstitutionGuard {
 
   /** Rejects a new effect if an earlier pass finished its threads without it. */
   void before(Operation effect) {
-    live.root.queue().expected.passed.check(effect);
     if (effect.scope.isRoot() && effect.origin.getAfterThreads() && haveThreadsEnded()) {
       afterThreads(effect.origin.getTurn());
       live.check(live.root);

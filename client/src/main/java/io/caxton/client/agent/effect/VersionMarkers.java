@@ -35,7 +35,7 @@ record VersionMarkers(Invocation live) {
     live.scheduler.fail(RetryAfter.release(Duration.ofMillis(1), "'" + key + "' is new"));
   }
 
-  private void record(String key, int changedAt) {
+  void record(String key, int changedAt) {
     // The entry counts as nested, so it has no place in the order.
     live.scheduler.exchange.queue(
         RunItem.newBuilder()
