@@ -361,7 +361,9 @@ class DeliveryQueue(Generic[T]):
         return False
 
     def _holds_branch(self) -> bool:
-        return any(each.origin.site for each in self._held)
+        """A held timer may be what delays the missing entry, and then waiting cannot help."""
+        has_timer = any(each.kind == pb.ENTRY_KIND_VALUE for each in self._held)
+        return not has_timer and any(each.origin.site and each in self.open for each in self._held)
 
     def _pass(self, doubtful: bool) -> None:
         missing = self._expected.popleft()
