@@ -96,11 +96,22 @@ def must_stay_failed(run, family):
         if raced and running and node["op"] == "child":
             return True
         # An operation behind a shared limiter begins some time after it was asked for.
-        begun = (run.find("start", key) if "shared" in node else run.find("ask", key))[:1]
+        begun = run.find("start", key) if "shared" in node else _effective_asks(run, key)
         failed = node["op"] == "effect" and any("error" in e for e in run.find("see", key)[-1:])
+        # A retry can succeed after the handler has ended.
+        failed = failed and not any(e["outcome"] == "ok" for e in run.find("end", key))
         if begun and begun[0]["at"] > fatal["at"] and not failed:
             return True
     return False
+
+
+def _effective_asks(run, key):
+    """A branch that outlives its handler begins nothing."""
+    ends = {pass_of(e): e["at"] for e in run.find("raise")}
+    started = {pass_of(e) for e in run.find("start", key)}
+    asks = run.find("ask", key)
+    timely = [e for e in asks if pass_of(e) in started or e["at"] <= ends.get(pass_of(e), e["at"])]
+    return timely or asks
 
 
 def pause_holds(run):

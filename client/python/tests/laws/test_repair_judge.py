@@ -129,6 +129,8 @@ CASES = [
     ("6 run failed", declined().fails_again("pay")),
     ("6 run failed", declined().ok("step").fails_again("pay")),
     ("", declined().ok("held").fails_again("pay")),
+    ("6 run failed", declined().fails("held").fails_again("pay")),
+    ("6 run failed", Incident().ask("held").fails("pay").call("held").fails_again("pay")),
     ("", lost("pay").ok("pay")),
     ("", lost("sought").ok("sought")),
     ("", lost("sought", "safe_restore").add("look_up", key="sought", answer="absent").ok("sought")),
