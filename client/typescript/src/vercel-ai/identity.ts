@@ -105,7 +105,7 @@ export async function identify(
   };
   const fits = (start: Start) =>
     !((start.unordered || branch.unordered) && areSiblings(start, branch));
-  const turn = scope.queue.position + 1;
+  let turn = scope.queue.position + 1;
   const due = () =>
     [...starts.unclaimed].filter(({ origin }) => origin.turn <= turn && !origin.insertedAt);
   const equal = [...starts.unclaimed].filter(same).filter(fits);
@@ -121,8 +121,10 @@ export async function identify(
   );
   if (!exact) checkNotMoved(run, request, branch);
   const claimed = await claim(exact ?? edited);
-  if (!live.history.known(scope.prefix + escape(`${claimed[0]}/start`)).origin.insertedAt)
-    return claimed;
+  const { origin } = live.history.known(scope.prefix + escape(`${claimed[0]}/start`));
+  if (!origin.insertedAt) return claimed;
+  // Other branches may have advanced before the replay missed a record.
+  turn = origin.turn;
   if (!due().length) {
     checkNotRenamed(run, name, turn, same);
     return claimed;
