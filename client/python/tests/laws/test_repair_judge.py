@@ -130,6 +130,7 @@ CASES = [
     ("6 run failed", declined().ok("step").fails_again("pay")),
     ("", declined().ok("held").fails_again("pay")),
     ("6 run failed", declined().fails("held").fails_again("pay")),
+    ("", declined().fails("held").resume("held").failure("pay").call("held").fails_again("pay")),
     ("6 run failed", Incident().ask("held").fails("pay").call("held").fails_again("pay")),
     ("", lost("pay").ok("pay")),
     ("", lost("sought").ok("sought")),

@@ -121,6 +121,11 @@ export class DeliveryQueue<T extends Ticket> {
     return this.#replaying && !this.deadline;
   }
 
+  /** Such a step may have run, and would be recorded without its place if the attempt ended. */
+  get holdsStep(): boolean {
+    return this.#held.some(({ kind }) => kind === pb.EntryKind.STEP);
+  }
+
   get openCalls(): number {
     return [...this.open].filter((each) => each.kind < pb.EntryKind.VALUE).length;
   }

@@ -46,11 +46,12 @@ export class PassedBranches {
   }
 
   bypass(key: string, turn: number, { site, insertedAt }: Ticket["origin"]): void {
-    if (site) this.#addedSites.add(site);
     if (!this.#turns.has(this.#bypassed)) {
       this.#bypassed = key;
+      this.#addedSites.clear();
       this.#insertions.clear();
     }
+    if (site) this.#addedSites.add(site);
     if (insertedAt > this.history.seenAtStart) this.#insertions.add(insertedAt);
     this.#note(key, turn);
   }
@@ -107,7 +108,7 @@ export class PassedBranches {
 
   /** Returns the recorded call that a new one in this turn may replace. */
   rival(turn: number, site?: number): string | undefined {
-    if (this.#addedSites.has(site)) return undefined;
+    if (this.#turns.has(this.#bypassed) && this.#addedSites.has(site)) return undefined;
     const { history } = this;
     if (!this.joined && (this.tolerant || this.#haveBegun())) return undefined;
     const [passed, first] = [...this.#turns].reduce((a, b) => (b[1] < a[1] ? b : a));

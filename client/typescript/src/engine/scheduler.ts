@@ -197,7 +197,8 @@ export class Scheduler {
 
   #waitForBranch({ queue, owner }: Scope): void {
     this.#wakeAt(Math.min(queue.deadline, now() + gridlock.POLL_MILLIS));
-    const delay = owner ? 0 : gridlock.delay(queue.number, queue.awaited, queue.begun);
+    const delay =
+      owner || queue.holdsStep ? 0 : gridlock.delay(queue.number, queue.awaited, queue.begun);
     if (delay)
       this.fail(
         new RetryAfter(delay, "replays take turns at a shared limiter", { charged: false }),

@@ -362,7 +362,7 @@ class DeliveryQueue(Generic[T]):
 
     def _holds_branch(self) -> bool:
         """A held timer may be what delays the missing entry, and then waiting cannot help."""
-        has_timer = any(each.kind == pb.ENTRY_KIND_VALUE for each in self._held)
+        has_timer = any("caxton-timer-" in each.key for each in self._held)
         return not has_timer and any(each.origin.site and each in self.open for each in self._held)
 
     def _pass(self, doubtful: bool) -> None:

@@ -59,9 +59,10 @@ class PassedBranches:
         self._note(key, outcome)
 
     def inserted(self, origin: Message) -> None:
-        self._added_sites.add(origin.site)
         if self._bypassed not in self._turns:
             self._insertions.clear()
+            self._added_sites.clear()
+        self._added_sites.add(origin.site)
         if origin.inserted_at > self._history.seen_at_start:
             self._insertions.add(origin.inserted_at)
 
@@ -110,7 +111,9 @@ class PassedBranches:
     def rival(self, key: str, origin: Message, threads: bool) -> tuple[str, bool]:
         """Returns the recorded call that a new one may replace, and whether to reject it."""
         history = self._history
-        is_addition = origin.site and origin.site in self._added_sites
+        is_addition = (
+            self._bypassed in self._turns and origin.site and origin.site in self._added_sites
+        )
         if is_addition or self._first > origin.turn or key in history.entries:
             return "", False
         if not self.joined and (self.tolerant or history.reached.issuperset(self._turns)):

@@ -65,10 +65,11 @@ final class PassedBranches {
   }
 
   void inserted(Origin origin) {
-    addedSites.add(origin.getSite());
     if (!turns.containsKey(bypassed)) {
       insertions.clear();
+      addedSites.clear();
     }
+    addedSites.add(origin.getSite());
     if (origin.getInsertedAt() > history.seenAtStart) {
       insertions.add(origin.getInsertedAt());
     }
@@ -187,7 +188,8 @@ final class PassedBranches {
 
   private Optional<RecordedEffect> rival(Origin call) {
     int first = Collections.min(turns.values());
-    if (first > call.getTurn() || addedSites.contains(call.getSite())) {
+    if (first > call.getTurn()
+        || (turns.containsKey(bypassed) && addedSites.contains(call.getSite()))) {
       return Optional.empty();
     }
     Optional<RecordedEffect> rival =
