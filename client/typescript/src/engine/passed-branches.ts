@@ -100,8 +100,8 @@ export class PassedBranches {
     const origin = this.joined && this.history.entries.get(key)?.origin;
     if (!origin) return undefined;
     const cause = this.#byOutcome.get(origin.turn - 1) ?? "";
-    if (origin.turn <= position && this.#turns.has(cause) && !this.history.reached.has(cause))
-      return cause;
+    const hasOtherCause = origin.turn <= position || this.#bypassed;
+    if (hasOtherCause && this.#turns.has(cause) && !this.history.reached.has(cause)) return cause;
     const isEarly = origin.turn > position + 1 && !origin.lagMillis;
     return isEarly && this.#turns.has(this.#bypassed) ? this.#bypassed : undefined;
   }

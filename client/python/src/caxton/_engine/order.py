@@ -235,7 +235,7 @@ class DeliveryQueue(Generic[T]):
             doubtful = bool(outside_wait())
             # The code has passed these. A step without an entry may be an old loser, and not new.
             while (missing := self.missing()) and 0 < missing.outcome < began:
-                self._pass(doubtful)
+                self._pass(head, doubtful)
         elif self._held:
             self._admit(inserted=True)
         elif (self._overtakes(head, missing) and outside_wait() and self._is_queued(missing)) or (
@@ -365,16 +365,18 @@ class DeliveryQueue(Generic[T]):
         has_timer = any("caxton-timer-" in each.key for each in self._held)
         return not has_timer and any(each.origin.site and each in self.open for each in self._held)
 
-    def _pass(self, doubtful: bool) -> None:
+    def _pass(self, head: T, doubtful: bool) -> None:
         missing = self._expected.popleft()
         if doubtful:
             if not self.passed:
                 self.passed.lost_permit = self._holds_permit(missing)
-            self.passed.add(missing.key, missing.outcome)
+            origin = self._history.entries[head.key].origin
+            raced = origin.turn <= missing.outcome or origin.lag_millis > 0 or len(self.open) > 1
+            self.passed.add(missing.key, missing.outcome, raced)
 
     def _skip(self, head: T, number: int, doubtful: bool) -> None:
         while (missing := self.missing()) and missing.origin.turn <= number:
-            self._pass(doubtful)
+            self._pass(head, doubtful)
             if doubtful and missing.outcome > head.number:
                 self._waited(missing)
                 heapq.heappush(self._deferred, (missing.outcome, missing.key, self._behind_since))

@@ -54,8 +54,10 @@ class PassedBranches:
     def __bool__(self) -> bool:
         return bool(self._turns)
 
-    def add(self, key: str, outcome: int) -> None:
-        self._by_outcome[outcome] = key
+    def add(self, key: str, outcome: int, raced: bool) -> None:
+        # Otherwise sequential code has probably been reordered.
+        if raced:
+            self._by_outcome[outcome] = key
         self._note(key, outcome)
 
     def inserted(self, origin: Message) -> None:
@@ -103,7 +105,8 @@ class PassedBranches:
             return ""
         origin = recorded.origin
         cause = self._by_outcome.get(origin.turn - 1, "")
-        if origin.turn <= position and cause in self._turns and cause not in self._history.reached:
+        has_other_cause = origin.turn <= position or self._bypassed
+        if has_other_cause and cause in self._turns and cause not in self._history.reached:
             return cause
         is_early = origin.turn > position + 1 and not origin.lag_millis
         return self._bypassed if is_early and self._bypassed in self._turns else ""

@@ -118,8 +118,11 @@ final class PassedBranches {
 
     int position = scope.queue().position;
     String cause = byOutcome.getOrDefault(turn - 1, "");
-    boolean isLate = turn <= position && !history.reached.contains(cause);
-    String winner = isLate ? cause : turn > position + 1 ? bypassed : "";
+    boolean hasOtherCause =
+        (turn <= position || !bypassed.isEmpty())
+            && turns.containsKey(cause)
+            && !history.reached.contains(cause);
+    String winner = hasOtherCause ? cause : turn > position + 1 ? bypassed : "";
     if (turns.containsKey(winner)) {
       String problem =
           "a replay reached '%s' with another outcome in place of the recorded '%s'"
