@@ -7,14 +7,14 @@ from contextlib import suppress
 import pytest
 
 from caxton import RetryAfter, RunFailed, SyncRun
-from caxton._engine import invocation, order
+from caxton._engine import divergence, order
 
 
 @pytest.fixture
 def pay(app, monkeypatch, caxton_server):
     """Each pass admits people in the next of the given orders, or else in the last."""
     monkeypatch.setattr(order, "_PATIENCE_SECONDS", 0.2)
-    monkeypatch.setattr(invocation, "_REPLAYS_MAX", 1)
+    monkeypatch.setattr(divergence, "_REPLAYS_MAX", 1)
     announced, passes = [], []
 
     def start(paid, orders, joined, replays=1):

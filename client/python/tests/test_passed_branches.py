@@ -8,7 +8,7 @@ from concurrent import futures
 import pytest
 
 from caxton import RetryAfter, Run, RunFailed, SyncRun
-from caxton._engine import invocation, order
+from caxton._engine import divergence, order
 
 # When the loser began and ended in the first pass, relative to the winner's payment.
 LOSERS = ["overlapping", "later", "unfinished"]
@@ -18,7 +18,7 @@ REJECTED = "in place of the recorded '(pay-)?ann'"
 @pytest.fixture(autouse=True)
 def impatient(monkeypatch):
     monkeypatch.setattr(order, "_PATIENCE_SECONDS", 0.2)
-    monkeypatch.setattr(invocation, "_REPLAYS_MAX", 1)
+    monkeypatch.setattr(divergence, "_REPLAYS_MAX", 1)
 
 
 @pytest.mark.parametrize("loser", LOSERS)
@@ -177,3 +177,63 @@ async def test_generated_races_pay_one_winner(app, seed):
         except RunFailed as failure:
             assert "in place of the recorded" in str(failure)
     assert len(paid) == 1
+
+
+async def test_a_branch_that_pays_by_itself_is_rejected(app):
+    paid, passes, settled = [], [], asyncio.Event()
+
+    @app.task(backoff=0)
+    async def buy(run: Run):
+        passes.append(found := [])
+
+        async def bid(number):
+            if number == 1 and len(passes) > 1:
+                await asyncio.Event().wait()
+            await run.step(f"ask-{number}", settled.wait if number == 2 else bool)
+            found.append(number)
+            if found == [number]:
+                await run.effect(f"pay-{number}", lambda _: paid.append(number))
+                settled.set()
+                assert paid == [1]
+
+        await asyncio.gather(bid(1), bid(2))
+        await run.step("report", bool)
+        raise RetryAfter(0)
+
+    async with app.worker():
+        with pytest.raises(RunFailed, match="'pay-2' in place of the recorded 'pay-1'"):
+            await buy.call()
+    assert paid == [1]
+
+
+async def test_another_branch_s_waits_do_not_hide_a_recorded_payment(app):
+    paid, passes, settled = [], [], asyncio.Event()
+
+    @app.task(backoff=0)
+    async def buy(run: Run):
+        passes.append(run.attempt)
+
+        async def ask(name):
+            if name == "ann" and len(passes) == 2:
+                await asyncio.Event().wait()
+            await run.step(name, settled.wait if name == "bob" else bool)
+            return name
+
+        async def remind():
+            await tasks[1]
+            await run.sleep("first", 0)
+            await run.sleep("second", 0)
+
+        tasks = [asyncio.create_task(ask(name)) for name in ("ann", "bob")]
+        reminder = asyncio.create_task(remind())
+        done, _ = await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
+        winner = done.pop().result()
+        await run.effect(f"pay-{winner}", lambda _: paid.append(winner))
+        settled.set()
+        await reminder
+        if len(passes) == 1:
+            raise RetryAfter(0)
+
+    async with app.worker():
+        await buy.call()
+    assert paid == ["ann"]

@@ -2,6 +2,7 @@
 
 import asyncio
 import itertools
+import threading
 
 import pytest
 from test_repair import Provider, failed, plan, until
@@ -209,3 +210,36 @@ def test_a_payout_is_not_applied_to_a_changed_state(app, closure):
         handle.resume_sync()
         with pytest.raises(RunFailed, match="changed the agent's state"):
             handle.result_sync(30)
+
+
+def test_a_slow_branch_keeps_its_place_after_a_resume(app):
+    provider = Provider("pay")
+
+    @app.task
+    async def order(run: Run):
+        seen, permit = [], asyncio.Event()
+        if not provider.down:
+            release = asyncio.get_running_loop().call_soon_threadsafe
+            threading.Timer(0.3, release, [permit.set]).start()
+
+        async def pay():
+            try:
+                await provider(run, "pay")
+                seen.append("pay")
+            finally:
+                permit.set()
+
+        async def describe():
+            await permit.wait()
+            seen.append(await run.step("model", lambda: "model"))
+
+        paying = asyncio.create_task(pay())
+        await asyncio.create_task(describe())
+        await paying
+        return seen
+
+    with app.worker():
+        handle = failed(order.submit_sync())
+        provider.down.clear()
+        handle.resume_sync()
+        assert handle.result_sync() == ["model", "pay"]

@@ -26,6 +26,51 @@ function purchase(loser: "overlapping" | "later" | "unfinished", paid: string[],
 }
 
 cases(0, {
+  async "long: another branch's waits do not hide a recorded payment"({ call }) {
+    const paid: string[] = [];
+    const settled = gate();
+    let passes = 0;
+    await call(async (run) => {
+      const pass = ++passes;
+      const branches = ["ann", "bob"].map(async (name) => {
+        if (name === "ann" && pass === 2) await gate().opened;
+        await run.step(name, () => (name === "bob" ? settled.opened : undefined));
+        return name;
+      });
+      const reminder = branches[1]!.then(async () => {
+        await run.sleep("first", 0);
+        await run.sleep("second", 0);
+      });
+      const winner = await Promise.race(branches);
+      await run.effect(`pay-${winner}`, () => paid.push(winner));
+      settled.open();
+      await reminder;
+      replay(run);
+    });
+    assert.deepEqual(paid, ["ann"]);
+  },
+
+  async "long: a branch that pays by itself is rejected"({ submit }) {
+    const paid: number[] = [];
+    const settled = gate();
+    const handle = await submit(async (run) => {
+      let winner: number | undefined;
+      const bid = async (number: number) => {
+        if (number === 1 && paid.length) await gate().opened;
+        await run.step(`ask-${number}`, () => (number === 2 ? settled.opened : undefined));
+        if ((winner ??= number) !== number) return;
+        await run.effect(`pay-${number}`, () => paid.push(number));
+        settled.open();
+        assert.deepEqual(paid, [1]);
+      };
+      await Promise.all([bid(1), bid(2)]);
+      await run.step("report", () => 0);
+      replay(run);
+    });
+    await assert.rejects(handle.result(), /'pay-2' in place of the recorded 'pay-1'/);
+    assert.deepEqual(paid, [1]);
+  },
+
   async "long: a race keeps its payee if the loser began after the payment"({ call }) {
     const paid: string[] = [];
     assert.equal(await call(purchase("later", paid)), "ann");

@@ -1,11 +1,14 @@
 // Resuming, pausing, declared options, versions and continuations.
 import assert from "node:assert/strict";
+import { AsyncLocalStorage } from "node:async_hooks";
 import { test } from "node:test";
 import { App, FinalFailure, type Handle, KeyedAgent, type Run, RunFailed } from "caxton-sdk";
 import { testServer } from "caxton-sdk/testing";
 import { z } from "zod";
 import { cases, gate, untilSuspended } from "./serving.js";
 import { until } from "./until.js";
+
+const outside = AsyncLocalStorage.snapshot();
 
 function provider(...keys: string[]) {
   const down = new Set(keys);
@@ -28,6 +31,27 @@ async function failed(submitted: Handle | Promise<Handle>) {
 }
 
 cases(1000, {
+  async "a slow branch keeps its place after a resume"({ submit }) {
+    const { down, act } = provider("pay");
+    let permit = gate();
+    const handle = await failed(
+      submit(async (run) => {
+        const seen: string[] = [];
+        const paying = act(run, "pay").then(() => seen.push("pay"));
+        paying.catch(() => outside(() => setTimeout(permit.open, 10)));
+        if (!down.size) outside(() => setTimeout(permit.open, 300));
+        await permit.opened;
+        seen.push(await run.uuid("id").then(() => "id"));
+        await paying;
+        return seen;
+      }),
+    );
+    down.clear();
+    permit = gate();
+    await handle.resume();
+    assert.deepEqual(await result(handle), ["id", "pay"]);
+  },
+
   async "a resume keeps the id and a handled failure"({ submit }) {
     const { down, calls, act } = provider("card", "mail");
     const handle = await failed(

@@ -100,6 +100,9 @@ def must_stay_failed(run, family):
         failed = node["op"] == "effect" and any("error" in e for e in run.find("see", key)[-1:])
         # A retry can succeed after the handler has ended.
         failed = failed and not any(e["outcome"] == "ok" for e in run.find("end", key))
+        # What followed an earlier failure may be its undo, and has now followed this one too.
+        if begun and begun[0]["at"] > run.find("see", fatal["key"])[0]["at"]:
+            begun = [e for e in run.find("start", key) if e["at"] > fatal["at"]] or begun
         if begun and begun[0]["at"] > fatal["at"] and not failed:
             return True
     return False

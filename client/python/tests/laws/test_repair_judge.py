@@ -85,6 +85,12 @@ def continued(story, id="run"):
     return story.see("return").enter("run.next", id)
 
 
+def declined_anew(story):
+    """The retry fails with another message, and then the retry of another call succeeds."""
+    story.resume("pay").ask("held").fails("pay").events[-1]["error"][1] = "anew"
+    return story.call("held").add("raise", failure="anew").add("failed", failure="anew")
+
+
 USED, TWO_KEYS = "8 outcome changed after a call used it", "5 two keys for one effect"
 CASES = [
     ("", declined().resume("pay").ok("pay")),
@@ -132,6 +138,11 @@ CASES = [
     ("6 run failed", declined().fails("held").fails_again("pay")),
     ("", declined().fails("held").resume("held").failure("pay").call("held").fails_again("pay")),
     ("6 run failed", Incident().ask("held").fails("pay").call("held").fails_again("pay")),
+    ("", declined_anew(declined().fails("held"))),
+    (
+        "6 run failed",
+        declined_anew(Incident().ask("held").fails("pay").call("held", "final").failure("held")),
+    ),
     ("", lost("pay").ok("pay")),
     ("", lost("sought").ok("sought")),
     ("", lost("sought", "safe_restore").add("look_up", key="sought", answer="absent").ok("sought")),

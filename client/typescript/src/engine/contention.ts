@@ -28,8 +28,9 @@ export function noteBegun(key: string, lagged: boolean): void {
   if (begunAt.has(nameOf(key))) begunAt.set(nameOf(key), now());
 }
 
-/** Whether any operation has just passed a limiter. This is weak evidence, so it expires. */
+/** Whether any operation has passed a limiter lately. This is weak evidence, so it expires. */
 export function isBusy(waited: number): boolean {
+  for (const { origin } of calls) if (origin.lagMillis) laggedAt = now();
   return waited < OTHER_KEY_MILLIS_MAX && laggedAt > now() - Math.min(waited, QUIET_MILLIS);
 }
 

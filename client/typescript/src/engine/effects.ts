@@ -253,7 +253,8 @@ export class Effect {
     this.#error = undefined;
     if (live.history.settled(this.#key)) return;
     const { question } = await live.agent.call("GetQuestion", { questionId: asked.childId });
-    const { answer, note, answeredBy: who } = question;
+    const { answer, note } = question;
+    const who = question.answeredBy || "a person";
     live.journal.envelopes.require(note);
     if (answer === "repeat") await this.#attempt(number + 1, `repeated, says ${who}`);
     else if (answer === "done")
@@ -276,9 +277,12 @@ export class Effect {
   async #attempt(number: number, settled = ""): Promise<void> {
     const { live, operation, body } = this;
     const { probe } = live;
-    live.checkPassedBranches(operation);
+    live.divergence.checkCall(operation);
     if (operation.displaces) {
-      live.replayAgain(`'${operation.displaces}' was not reached in time`, operation.scope);
+      live.divergence.replayAgain(
+        `'${operation.displaces}' was not reached in time`,
+        operation.scope,
+      );
       throw replaced(operation.displaces, this.#key);
     }
     live.checkTimeFor(operation, this.options.holdFor === undefined ? undefined : Infinity);

@@ -25,6 +25,8 @@ export class History {
   seen = 0;
   seenAtStart = 0;
   #losers?: Set<string>;
+  /** By scope, the code's outcomes whose turn has been cleared. */
+  repaired?: Map<string, Entry[]>;
   /** The last try of each operation that was followed by a durable pause. */
   pausedTries?: Map<string, number>;
   /** The name of each operation's last pause that took the place of a new attempt. */
@@ -56,6 +58,12 @@ export class History {
       if (entry.kind !== pb.EntryKind.EFFECT || !entry.origin.turn) continue;
       const name = entry.key.slice(entry.origin.scopeLength);
       if (!this.effectsByName.get(name)?.push(entry)) this.effectsByName.set(name, [entry]);
+    }
+    for (const entry of entries) {
+      if (!entry.origin.repaired || !entry.outcome || entry.key.includes("caxton-")) continue;
+      const prefix = entry.key.slice(0, entry.origin.scopeLength);
+      this.repaired ??= new Map();
+      if (!this.repaired.get(prefix)?.push(entry)) this.repaired.set(prefix, [entry]);
     }
     const unnumbered = entries
       .filter((entry) => isSettled(entry) && !entry.outcome)

@@ -1,19 +1,18 @@
 import type { ChargeMessage } from "../charge.js";
-import { FinalFailure, HandlerExit, LeaseLost, RetryAfter } from "../errors.js";
+import { FinalFailure, HandlerExit, LeaseLost } from "../errors.js";
 import { asError, warn } from "../failures.js";
 import { handled, Latch } from "../latch.js";
 import { type Init, pb } from "../protocol/index.js";
 import { now } from "../time.js";
 import { ArgumentGuard } from "./arguments.js";
 import { noteCallSite } from "./call-sites.js";
+import { DivergenceGuard } from "./divergence.js";
 import type { EffectCall } from "./effect-call.js";
 import { History } from "./history.js";
 import { type Agent, type Item, Journal } from "./journal.js";
-import { recordPassed } from "./markers.js";
 import { escape, KEY_CHARACTERS_MAX, kindName } from "./keys.js";
 import { StrayOperation } from "./lost-context.js";
 import { OutputWriter } from "./output.js";
-import { lostRace, replaced } from "./passed-branches.js";
 import { Scheduler } from "./scheduler.js";
 import { current, Operation, outside, Scope } from "./scope.js";
 import { inCallersTrace } from "./spans.js";
@@ -22,10 +21,6 @@ import { afterTools } from "./unwinding.js";
 
 // As many as a run has entries, because each branch behind a limiter must get to release it.
 const LATE_CALLS_MAX = 10_000;
-const REPLAYS_MAX = 3;
-const REPLAYS_REMEMBERED = 10_000;
-// The runs whose replay was given up because a branch fell behind.
-const replayedAgain: string[] = [];
 
 /** Lets `TestServer.check` watch and interrupt an invocation. */
 export interface Probe {
@@ -47,6 +42,7 @@ export class Invocation {
   readonly journal: Journal;
   readonly scheduler: Scheduler;
   readonly root: Scope = new Scope(this);
+  readonly divergence: DivergenceGuard = new DivergenceGuard(this);
   readonly ended: Latch<Error>;
   /** Set when the handler has ended, even if it was stopped earlier. */
   readonly unwound = new Latch();
@@ -288,7 +284,7 @@ export class Invocation {
     else if (recorded !== kind)
       problem = `was recorded as ${kindName(recorded)}, but the handler now uses it as ${kindName(kind)}. Give the changed operation a new key`;
     if (problem) throw this.fail(new FinalFailure(`key '${key}' ${problem}`));
-    if (scope.queue.overtaken?.has(key)) this.#arrivedLate(scope, key);
+    if (scope.queue.overtaken?.has(key)) this.divergence.arrivedLate(scope, key);
     const timers = this.scheduler.timersOf(scope);
     timers.before("begun", key);
     const operation = new Operation(scope, key, kind);
@@ -302,13 +298,8 @@ export class Invocation {
     this.scheduler.operations.set(key, operation);
     this.history.reached.add(key);
     scope.queue.add(operation);
-    const winner = scope.queue.passed?.lostCause(key, scope.queue.position);
-    if (winner) {
-      this.#recordLosers();
-      this.replayAgain(`'${winner}' was not reached in time`, scope);
-      throw this.fail(lostRace(winner, key), scope);
-    }
-    if (kind === pb.EntryKind.CHILD) this.checkPassedBranches(operation);
+    this.divergence.checkWinner(operation);
+    if (kind === pb.EntryKind.CHILD) this.divergence.checkCall(operation);
     const outer = scope.owner?.origin;
     if (outer) operation.origin.outerTurn = outer.outerTurn || outer.turn;
     if (kind === pb.EntryKind.EFFECT || kind === pb.EntryKind.CHILD) {
@@ -320,49 +311,10 @@ export class Invocation {
     return operation;
   }
 
-  checkPassedBranches(call: Operation): void {
-    const { passed } = this.root.queue;
-    if (!passed || this.history.entries.has(call.key)) return;
-    let outer = call;
-    while (outer.scope.owner) outer = outer.scope.owner;
-    const recorded =
-      !this.history.entries.has(outer.key) && passed.rival(outer.origin.turn, outer.origin.site);
-    if (!recorded) return;
-    if (passed.joined) this.#recordLosers();
-    this.replayAgain(`'${recorded}' was not reached in time`, call.scope);
-    if (passed.joined) throw this.fail(replaced(recorded, outer.key), call.scope);
-    passed.tolerant = true;
-  }
-
-  #recordLosers(): void {
-    for (const key of this.root.queue.passed!.takeLosers())
-      recordPassed(this.scheduler.exchange, key, 0);
-  }
-
   #warnDropped(action: string): void {
     warn(
       `run ${this.grant.taskId} did not ${action}, because the handler or step around it had already returned. ` +
         "Await every promise whose work must be done",
     );
-  }
-
-  /** Ends the attempt without charging it, and returns only if that has not helped. */
-  replayAgain(problem: string, scope: Scope): void {
-    this.check(scope);
-    const count = replayedAgain.filter((id) => id === this.history.runId).length;
-    if (count >= REPLAYS_MAX) return;
-    if (replayedAgain.push(this.history.runId) > REPLAYS_REMEMBERED) replayedAgain.shift();
-    throw this.fail(
-      new RetryAfter(1000 * Math.random() * 4 ** count, problem, { charged: false }),
-      scope,
-    );
-  }
-
-  #arrivedLate(scope: Scope, key: string): void {
-    let problem = `the handler reached '${key}' too late to observe it in its recorded order`;
-    if (scope.queue.isHopeless(key)) problem += ", because a limiter now admits fewer operations";
-    else this.replayAgain(problem, scope);
-    scope.queue.overtaken = undefined;
-    warn(`run ${this.grant.taskId} continues as if its code had changed: ${problem}`);
   }
 }

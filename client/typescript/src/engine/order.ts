@@ -6,6 +6,7 @@ import { isBusy, isQueued, nameOf, noteBegun, watch } from "./contention.js";
 import type { Entry, History } from "./history.js";
 import * as loweredLimits from "./lowered-limits.js";
 import { PassedBranches } from "./passed-branches.js";
+import { Stragglers } from "./stragglers.js";
 
 // How long a replay waits for a recorded operation whose branch may be behind a lock or a timer.
 const PATIENCE_MILLIS = 5000;
@@ -44,6 +45,8 @@ export enum Stall {
   BEHIND = 4,
   /** New code has added `DeliveryQueue.marker`, and waiting for it may have changed the order. */
   CHANGED = 8,
+  /** A straggler may come before the next outcome. */
+  EARLY = 16,
 }
 
 let count = 0;
@@ -80,6 +83,7 @@ export class DeliveryQueue<T extends Ticket> {
   /** The skipped entries that can still be in time, each with the start of the wait for it. */
   #deferred?: [Entry, number][];
   passed?: PassedBranches;
+  readonly #stragglers?: Stragglers;
   #inserted?: Set<T>;
   /** The waits that began beside inserted calls. They compete with those, but delay nothing. */
   #added?: Set<T>;
@@ -104,6 +108,8 @@ export class DeliveryQueue<T extends Ticket> {
     this.#expected = expected.reverse();
     this.#replaying = (prefix ? expected.length : history.entries.size) > 0;
     this.reacting = !prefix;
+    const repaired = history.repaired?.get(prefix);
+    if (repaired) this.#stragglers = new Stragglers(repaired, this.begun);
   }
 
   /** The last outcome that the code has observed in order. */
@@ -149,7 +155,8 @@ export class DeliveryQueue<T extends Ticket> {
       const { outcome } = this.history.known(ticket.key);
       // It was waiting for an outcome, and not for a limiter.
       if (this.reacting && (!outcome || outcome > this.#position)) this.passed.discard(ticket.key);
-      this.passed.began(this.history.known(ticket.key));
+      // During a race, a wait may belong to a branch that does not depend on it.
+      if (this.passed.joined || !this.races) this.passed.began(this.history.known(ticket.key));
     }
     if (known?.insertedAt) return this.#insert(ticket, known.turn, known.insertedAt);
     ticket.origin.turn = this.#position + 1;
@@ -229,6 +236,7 @@ export class DeliveryQueue<T extends Ticket> {
       return this.#admit(this.#replaying);
     }
     const [number, head] = first;
+    if (outsideWait && this.#stragglers?.precede(number)) return Stall.EARLY;
     // An inserted operation comes first in its turn, because the recorded ones may follow it.
     let last = number;
     for (const each of this.#inserted ?? []) last = Math.min(last, each.origin.turn - 1);
@@ -445,6 +453,8 @@ export class DeliveryQueue<T extends Ticket> {
     if (inOrder) this.#position = Math.max(this.#position, this.#settled.pop()![0]);
     if (ticket.kind === pb.EntryKind.SIGNAL)
       this.lastSignal = Math.max(this.lastSignal, ticket.number!);
+    if (!this.#held.length) this.passed?.observedAlone(ticket.key);
+    this.#stragglers?.restart();
     this.remove(ticket);
     this.reacting = true;
     if (!this.open.size) this.#since = now();

@@ -6,10 +6,11 @@ import { type Entry, type History, LOSER } from "./history.js";
 import type { Ticket } from "./order.js";
 
 const { EFFECT, CHILD, SIGNAL, SLEEP, QUESTION } = pb.EntryKind;
+const WAITS = [SIGNAL, SLEEP, QUESTION];
 
 export function replaced(recorded: string, key: string): FinalFailure {
   return new FinalFailure(
-    `a replay began effect '${key}' in place of the recorded '${recorded}'. ` +
+    `a replay began '${key}' in place of the recorded '${recorded}'. ` +
       "A clock or a shared limiter must not decide which effect runs: choose before you wait for the limiter, and use run.sleep for deadlines. " +
       "If the code has changed, put the change behind run.version",
   );
@@ -27,8 +28,9 @@ export class PassedBranches {
   /** For each passed key, the turn after which entries may depend on it. */
   readonly #turns = new Map<string, number>();
   joined = false;
-  /** The turn of the latest recorded wait that the code has reached. */
+  /** The turn of the latest recorded wait that the code has observed. */
   #reached = 0;
+  readonly #waits = new Map<string, number>();
   /** Further replays have not helped. */
   tolerant = false;
   /** The first key that an inserted operation has passed. */
@@ -73,7 +75,7 @@ export class PassedBranches {
 
   discard(key: string): void {
     this.#turns.delete(key);
-    this.joined &&= this.#turns.size > 0;
+    if (!this.#turns.size) this.#clear();
   }
 
   join(): void {
@@ -90,9 +92,13 @@ export class PassedBranches {
     return true;
   }
 
-  began({ kind, origin }: Entry): void {
-    if ([SIGNAL, SLEEP, QUESTION].includes(kind))
-      this.#reached = Math.max(this.#reached, origin.turn);
+  began({ key, kind, origin }: Entry): void {
+    if (WAITS.includes(kind)) this.#waits.set(key, origin.turn);
+  }
+
+  /** Beside a held call, a wait may belong to a branch that does not depend on the race. */
+  observedAlone(key: string): void {
+    this.#reached = Math.max(this.#reached, this.#waits.get(key) ?? 0);
   }
 
   /** Returns the passed operation that led to this one before, if another has done so now. */
@@ -118,8 +124,29 @@ export class PassedBranches {
       const removed = (outcome > 0 && outcome < this.#reached) || nameOf(key) === nameOf(passed);
       if (!removed && (kind === EFFECT || kind === CHILD || history.hasActedIn(key))) return key;
     }
+    this.#clear();
+    return undefined;
+  }
+
+  /** Whether an earlier pass got beyond this call's branches, with no call outstanding. */
+  hadFinished(call: string): boolean {
+    const { outcome: end } = this.history.known(call);
+    const names = new Set<string>();
+    let last = Math.min(...this.#turns.values());
+    for (const { key, kind, outcome, origin } of this.history.begunIn("")) {
+      if (key.includes("caxton-")) continue;
+      // The next item of a batch has a known name.
+      if (origin.turn > last && !names.has(nameOf(key)))
+        return end > 0 && end < origin.turn && !this.history.reached.has(key);
+      names.add(nameOf(key));
+      if (!WAITS.includes(kind)) last = Math.max(last, outcome || Infinity);
+    }
+    return false;
+  }
+
+  #clear(): void {
     this.#turns.clear();
     this.joined = false;
-    return undefined;
+    this.#bypassed = "";
   }
 }

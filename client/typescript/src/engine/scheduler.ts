@@ -187,6 +187,7 @@ export class Scheduler {
         gridlock.leave(scope.queue.number);
       }
       if (next === Stall.BEHIND) this.#waitForBranch(scope);
+      if (next === Stall.EARLY) this.#wakeAt(now() + gridlock.POLL_MILLIS);
       stalls |= next;
     }
     if (this.drained?.done === false && !stalls && !this.root.running.size) {

@@ -96,12 +96,13 @@ export async function identify(
     if (start) starts.unclaimed.delete(start);
     if (start && !same(start)) starts.adopted.push(start);
     const id = `${name}-${start?.number ?? ++starts.last}`;
-    const { seed } = await run.step(`${id}/start`, () => ({
+    // Unlike a plain step, this one is never recorded before its place in the replay is known.
+    const started = await run.startStep(`${id}/start`, () => ({
       ...request,
       ...branch,
       seed: randomUUID(),
     }));
-    return [id, seed];
+    return [id, (await started.result()).seed];
   };
   const fits = (start: Start) =>
     !((start.unordered || branch.unordered) && areSiblings(start, branch));

@@ -36,7 +36,9 @@ def note_begun(key: str, lagged: bool) -> None:
 
 
 def is_busy(waited: float) -> bool:
-    """Whether any operation has just passed a limiter. This is weak evidence, so it expires."""
+    """Whether any operation has passed a limiter lately. This is weak evidence, so it expires."""
+    if any(call.origin.lag_millis for call in calls.copy()):
+        _begun_at[_ANY_LAGGED] = time.monotonic()
     recently = time.monotonic() - min(waited, _QUIET_SECONDS)
     return waited < _OTHER_KEY_SECONDS_MAX and _begun_at.get(_ANY_LAGGED, -math.inf) > recently
 

@@ -208,7 +208,7 @@ class Effect:
         request = pb.GetQuestionRequest(question_id=asked.child_id)
         question = (await self.live.agent.call("GetQuestion", request)).question
         self.live.agent.references.envelopes.require(question.note.encode())
-        who, self._error = question.answered_by, None
+        who, self._error = question.answered_by or "a person", None
         if question.answer == "repeat":
             await self._attempt(number + 1, f"repeated, says {who}")
         elif question.answer == "done":
@@ -221,7 +221,9 @@ class Effect:
         live, operation = self.live, self.operation
         live.check_choice(operation)
         if operation.displaces and not operation.scope.may_be_ahead():
-            live.replay_again(operation.scope, f"'{operation.displaces}' was not reached in time")
+            live.divergence.replay_again(
+                operation.scope, f"'{operation.displaces}' was not reached in time"
+            )
             raise replaced(operation.displaces, self._key)
 
     async def _attempt(self, number: int, settled: str = "") -> None:

@@ -31,6 +31,8 @@ class History:
         self.seen = 0
         self.seen_at_start = 0
         self._losers: set[str] = set()
+        # By scope, the code's outcomes whose turn has been cleared.
+        self.repaired: dict[str, list[Message]] = {}
         # The last try of each operation that was followed by a durable pause.
         self.paused_tries: dict[str, int] = {}
         # The name of each operation's last pause that took the place of a new attempt.
@@ -52,6 +54,8 @@ class History:
         self._losers = {entry.key for entry in entries if entry.key.startswith(LOSER)}
         for entry in entries:
             self.learn(entry)
+            if entry.origin.repaired and entry.outcome and "caxton-" not in entry.key:
+                self.repaired.setdefault(entry.key[: entry.origin.scope_length], []).append(entry)
             if is_passed_marker(entry):
                 self.changed_at = max(self.changed_at, entry.origin.inserted_at)
             owner, retry, number = entry.key.rpartition(RETRY)

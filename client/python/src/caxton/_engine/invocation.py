@@ -6,9 +6,7 @@ import asyncio
 import contextlib
 import inspect
 import math
-import random
 import time
-from collections import deque
 from collections.abc import Awaitable, Callable, Coroutine, Iterator
 from contextvars import ContextVar, Token
 from typing import Any, TypeVar
@@ -16,31 +14,25 @@ from typing import Any, TypeVar
 from caxton._engine.arguments import ArgumentGuard
 from caxton._engine.call_sites import branch_site, call_site
 from caxton._engine.continuation import Continuation, UnreadSignals
+from caxton._engine.divergence import ACTING_KINDS, DivergenceGuard
 from caxton._engine.history import History
 from caxton._engine.journal import Agent, Journal
 from caxton._engine.keys import KEY_CHARACTERS_MAX, KeySpace, escape, kind_name
 from caxton._engine.loop_hooks import current_activity
-from caxton._engine.markers import record_passed
 from caxton._engine.output import OutputWriter
-from caxton._engine.passed_branches import lost_race, replaced
 from caxton._engine.places import START, place
 from caxton._engine.scheduler import Scheduler
 from caxton._engine.scope import Operation, Scope, Waiter, current_scope
-from caxton._engine.substitutions import SubstitutionGuard
 from caxton._engine.suspension import Host
 from caxton._engine.thread_hooks import starter, watch_threads
 from caxton._engine.witnesses import Witness, note_action
 from caxton._log import log
 from caxton._protocol import Message, pb
 from caxton._runtime import Promise, start_io, worker_loop
-from caxton.errors import FinalFailure, HandlerExit, LeaseLost, RetryAfter
+from caxton.errors import FinalFailure, HandlerExit, LeaseLost
 
 T = TypeVar("T")
 
-_ACTING_KINDS = (pb.ENTRY_KIND_EFFECT, pb.ENTRY_KIND_CHILD)
-_REPLAYS_MAX = 3
-# The runs whose replay was given up because a branch fell behind.
-_replayed_again: deque[str] = deque(maxlen=10_000)
 
 current_invocation: ContextVar[Invocation | None] = ContextVar("caxton_run", default=None)
 
@@ -95,7 +87,7 @@ class Invocation:
         self.guarded_state: tuple[Callable[[], str], str] | None = None
         self._host, self.longest_call = host, 0.0
         self.arguments = ArgumentGuard(self.history, grant.task_id)
-        self.substitutions = SubstitutionGuard(self.history)
+        self.divergence = DivergenceGuard(scheduler, grant.task_id)
         self.observer = host.observer(self)
 
     async def load(self) -> None:
@@ -126,7 +118,7 @@ class Invocation:
             self.check()
             result = await handler()
             await self._run_forgotten_tasks()
-            self._check_omissions()
+            self.divergence.check_omissions()
             if self.observer:
                 self.observer.returned(result)
             if not self.ended.done:
@@ -314,13 +306,7 @@ class Invocation:
 
     def fail(self, error: BaseException, scope: Scope | None = None) -> HandlerExit:
         """Ends the attempt, whatever the handler does with the returned exception."""
-        scope = scope or self.scope()
-        with self.lock:
-            exit = scope.exit()
-            if not scope.closed:
-                self.scheduler.fail(error)
-                scope.wake_all()
-        return exit
+        return self.scheduler.exit(error, scope or self.scope())
 
     def begin(self, prefix: str, given: Any, kind: int, *arguments: Any) -> Operation:
         scope = self.scope()
@@ -341,16 +327,15 @@ class Invocation:
                 space.keys.add(key)
                 operation = self.open(scope, key, kind)
                 operation.rounds = space.rounds
-                if kind in _ACTING_KINDS or self.history.has_acted_in(key):
+                if kind in ACTING_KINDS or self.history.has_acted_in(key):
                     note_action(self.agent_streams)
-                if kind in _ACTING_KINDS and not scope.owner and not self.framework_keys:
+                if kind in ACTING_KINDS and not scope.owner and not self.framework_keys:
                     try:
                         self.arguments.note(operation, arguments)
                     except FinalFailure as outdated:
                         raise self.fail(outdated) from None
-                    if self._is_side_thread():
-                        self.substitutions.began(operation)
-                elif kind in _ACTING_KINDS and scope.framework:
+                    self.divergence.began_call(operation)
+                elif kind in ACTING_KINDS and scope.framework:
                     try:
                         scope.framework.check(operation)
                     except FinalFailure as moved:
@@ -364,7 +349,7 @@ class Invocation:
 
     def open(self, scope: Scope, key: str, kind: int) -> Operation:
         if scope.returned and not self.ended.done:
-            if kind in _ACTING_KINDS:
+            if kind in ACTING_KINDS:
                 log.warning(
                     "run %s did not start '%s', because the handler or step around it had already "
                     "returned. Await every task whose work must be done",
@@ -375,7 +360,7 @@ class Invocation:
         self.check(scope)
         with self.lock:
             if key in scope.queue.overtaken:
-                self._arrived_late(scope, key)
+                self.divergence.arrived_late(scope, key)
             scope.activity.enter()
             operation = self.scheduler.operations[key] = Operation(scope, key, kind)
             self.history.reached.add(key)
@@ -390,82 +375,12 @@ class Invocation:
             if scope.has_joined_threads():
                 operation.origin.after_threads = True
             if scope.queue.passed and not scope.owner and "caxton-" not in key:
-                self._check_winner(key)
+                self.divergence.check_winner(key)
             return operation
 
     def check_choice(self, operation: Operation) -> None:
         self.arguments.check(operation)
-        is_new = operation.kind in _ACTING_KINDS and operation.key not in self.history.entries
-        if is_new and self.root.queue.passed:
-            self._check_passed_branches(operation)
-        if not is_new or operation.scope is not self.root:
-            return
-        if operation.origin.after_threads:
-            self._check_omissions(operation.origin.turn)
-        elif operation.origin.inserted_at and self._is_side_thread():
-            with self.lock:
-                if problem := self.substitutions.before(operation):
-                    self.replay_again(self.root, problem)
-                    raise FinalFailure(problem)
-
-    def _check_winner(self, key: str) -> None:
-        root, queue = self.root, self.root.queue
-        queue.passed.began(root.branch(), key)
-        if winner := queue.passed.lost_cause(key, queue.position):
-            self._record_losers()
-            self.replay_again(root, f"'{winner}' was not reached in time")
-            raise self.fail(lost_race(winner, key), root)
-
-    def _record_losers(self) -> None:
-        for key in self.root.queue.passed.take_losers():
-            record_passed(self.scheduler.exchange, key, 0)
-
-    def _check_passed_branches(self, call: Operation) -> None:
-        outer, passed = call, self.root.queue.passed
-        while outer.scope.owner:
-            outer = outer.scope.owner
-        with self.lock:
-            threads = self.root.activity.has_threads() and (passed.lost_permit or not passed.joined)
-            if not passed or (threads and outer.origin.site):
-                return
-            recorded, rejects = passed.rival(outer.key, outer.origin, threads)
-            if recorded:
-                if rejects:
-                    self._record_losers()
-                self.replay_again(call.scope, f"'{recorded}' was not reached in time")
-                if rejects:
-                    raise self.fail(replaced(recorded, outer.key), call.scope)
-                passed.tolerant = True
-
-    def _is_side_thread(self) -> bool:
-        context = starter()
-        return bool(context and context.get(current_scope) is self.root)
-
-    def _check_omissions(self, turn: float = math.inf) -> None:
-        with self.lock:
-            if not self.ended.done and (reports := self.substitutions.after_threads(turn)):
-                problem = reports[0].step.failure
-                if self.substitutions.may_recover():
-                    self.replay_again(self.root, problem)
-                for report in reports:
-                    self.scheduler.exchange.queue(report)
-                raise self.fail(FinalFailure(problem), self.root)
-
-    def replay_again(self, scope: Scope, problem: str) -> None:
-        """Ends the attempt without charging it, and returns only if that has not helped."""
-        if (count := _replayed_again.count(self.history.run_id)) < _REPLAYS_MAX:
-            if not self.ended.done:
-                _replayed_again.append(self.history.run_id)
-            raise self.fail(RetryAfter(random.uniform(0, 4**count), problem, charged=False), scope)
-
-    def _arrived_late(self, scope: Scope, key: str) -> None:
-        problem = f"the handler reached '{key}' too late to observe it in its recorded order"
-        if scope.queue.is_hopeless(key):
-            problem += ", because a limiter now admits fewer operations"
-        else:
-            self.replay_again(scope, problem)
-        scope.queue.overtaken.clear()
-        log.warning("run %s continues in another order: %s", self.grant.task_id, problem)
+        self.divergence.check_call(operation)
 
 
 def _is_unstarted(task: asyncio.Task[Any]) -> bool:

@@ -12,6 +12,7 @@ from caxton._engine import contention, lowered_limits
 from caxton._engine.gridlock import gridlock
 from caxton._engine.history import History
 from caxton._engine.passed_branches import PassedBranches
+from caxton._engine.stragglers import Stragglers
 from caxton._protocol import Message, pb
 from caxton._runtime import Promise
 
@@ -57,6 +58,8 @@ class Stall(Enum):
     BEHIND = auto()
     # New code has added `DeliveryQueue.marker`, and waiting for it may have changed the order.
     CHANGED = auto()
+    # One of `DeliveryQueue.stragglers` may come before the next outcome.
+    EARLY = auto()
 
     # The inherited method is slow, because it is written in Python.
     __hash__ = object.__hash__
@@ -92,6 +95,8 @@ class DeliveryQueue(Generic[T]):
         # A heap of the skipped entries that can still be in time: outcome, key, start of the wait.
         self._deferred: list[tuple[int, str, float]] = []
         self._begun: set[str] = set()
+        repaired = history.repaired.get(prefix)
+        self.stragglers = Stragglers(repaired, self._begun) if repaired else None
         self._causes = {e.origin.turn - 1 for e in self._expected if not e.origin.lag_millis}
         self._replaying = bool(self._expected if prefix else history.entries)
         self.is_replay = bool(self._expected)
@@ -215,6 +220,8 @@ class DeliveryQueue(Generic[T]):
             self._admit(inserted=bool(missing))
             return Stall.IDLE
         number, _, head = heap[0]
+        if self.stragglers and self.stragglers.precede(number) and outside_wait():
+            return Stall.EARLY
         if not missing and not self._inserted and not self._deferred:
             return self._take(head, in_order=True)
         # An inserted operation comes first in its turn, because the recorded ones may follow it.
@@ -434,6 +441,10 @@ class DeliveryQueue(Generic[T]):
             self.position = max(self.position, ticket.number)
         if ticket.kind == pb.ENTRY_KIND_SIGNAL:
             self.last_signal = max(self.last_signal, ticket.number)
+        if self.passed and not self._held and not self._inserted:
+            self.passed.observed_alone(ticket.key)
+        if self.stragglers:
+            self.stragglers.restart()
         self.remove(ticket)
         self.reacting = True
         if not self.open:

@@ -13,7 +13,7 @@ _WAITS = pb.ENTRY_KIND_SIGNAL, pb.ENTRY_KIND_SLEEP, pb.ENTRY_KIND_QUESTION
 
 def replaced(recorded: str, key: str) -> FinalFailure:
     return FinalFailure(
-        f"a replay began effect '{key}' in place of the recorded '{recorded}'. A clock or a shared "
+        f"a replay began '{key}' in place of the recorded '{recorded}'. A clock or a shared "
         "limiter must not decide which effect runs: choose before you wait for the limiter, and "
         "use run.sleep for deadlines. If the code has changed, put the change behind run.version"
     )
@@ -48,7 +48,7 @@ class PassedBranches:
         self._turns: dict[str, int] = {}
         self.joined = False
         self._first = math.inf
-        # The turn of the latest recorded wait that the code has reached since the join.
+        # The turn of the latest recorded wait that the code has observed since the join.
         self._reached = 0
 
     def __bool__(self) -> bool:
@@ -96,6 +96,10 @@ class PassedBranches:
         if recorded and recorded.origin.turn <= self._first:
             return
         self.joined |= self.observer not in (0, site)
+
+    def observed_alone(self, key: str) -> None:
+        """Beside a held call, a wait may belong to a branch that does not depend on the race."""
+        recorded = self._history.entries.get(key)
         if self.joined and recorded and recorded.kind in _WAITS:
             self._reached = max(self._reached, recorded.origin.turn)
 
@@ -132,11 +136,23 @@ class PassedBranches:
             if not removed and (each.kind in _CALLS or history.has_acted_in(each.key)):
                 batched = 0 != origin.site == each.origin.site and name == name_of(key)
                 if not batched:
-                    return each.key, self.joined
+                    return each.key, self.joined or self._had_finished(each.key)
                 sibling = each.key
         if not sibling:
             self._clear()
-        return sibling, False
+        return sibling, bool(sibling) and self._had_finished(sibling)
+
+    def _had_finished(self, call: str) -> bool:
+        """Whether an earlier pass got beyond this call's branches, with no call outstanding."""
+        last, end = 0.0, self._history.entries[call].outcome
+        for each in self._history.begun_in(""):
+            is_own = not each.origin.site and "caxton-" not in each.key
+            if is_own and each.origin.turn > max(last, self._first):
+                return 0 < end < each.origin.turn and each.key not in self._history.reached
+            if each.kind not in _WAITS:
+                last = max(last, each.outcome or math.inf)
+        return False
 
     def _clear(self) -> None:
         self._turns, self._first, self.joined, self.observer = {}, math.inf, False, 0
+        self._bypassed = ""

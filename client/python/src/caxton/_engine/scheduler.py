@@ -15,7 +15,7 @@ from caxton._engine.scope import Operation, Scope
 from caxton._engine.suspension import Pin
 from caxton._protocol import Message, pb
 from caxton._runtime import Promise, io_loop, post, start_io
-from caxton.errors import LeaseLost, RetryAfter, UnreadablePayload
+from caxton.errors import HandlerExit, LeaseLost, RetryAfter, UnreadablePayload
 
 LOCAL_KINDS = (pb.ENTRY_KIND_EFFECT, pb.ENTRY_KIND_STEP, pb.ENTRY_KIND_VALUE)
 _REOPENED_KINDS = (pb.ENTRY_KIND_QUESTION, pb.ENTRY_KIND_SIGNAL)
@@ -85,6 +85,15 @@ class Scheduler:
                 self.fail(error)
         operation.ready = True
         self.advance(operation.scope)
+
+    def exit(self, error: BaseException, scope: Scope) -> HandlerExit:
+        """Ends the attempt, and returns the exception that unwinds the scope's code."""
+        with self.lock:
+            exit = scope.exit()
+            if not scope.closed:
+                self.fail(error)
+                scope.wake_all()
+        return exit
 
     def fail(self, error: BaseException) -> None:
         """Ends the attempt. The steps and effects that are running finish and record first."""
@@ -169,6 +178,8 @@ class Scheduler:
                 break
             if operation is Stall.BEHIND:
                 self._wait_for_branch(scope)
+            elif operation is Stall.EARLY:
+                self._wake_in(POLL_SECONDS)
             if isinstance(operation, Stall):
                 return operation
             if scope.ticks:

@@ -12,6 +12,10 @@ import io.caxton.client.durable.RunHandle;
 import io.caxton.client.durable.Worker;
 import io.caxton.v1.RepairedEntry;
 import io.caxton.v1.Task;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class ResumeRunsTest extends WorkflowTestBase {
@@ -57,6 +61,32 @@ class ResumeRunsTest extends WorkflowTestBase {
     assertThat(handle.resume()).isTrue();
     assertThat(handle.result(PATIENCE)).isEqualTo(handle.id());
     assertThat(calls).containsExactly("bank", "alert", "mail");
+  }
+
+  @Test
+  void shouldKeepThePlaceOfASlowThreadAfterAResume() throws Exception {
+    var pool = closing(Executors.newVirtualThreadPerTaskExecutor());
+    RunHandle<String> handle =
+        start(
+            (run, input) -> {
+              var seen = new ConcurrentLinkedQueue<String>();
+              var paying =
+                  CompletableFuture.supplyAsync(() -> seen.add(call(run, "pay", false)), pool);
+              var permit = paying.exceptionally(failure -> false);
+              if (!down) {
+                permit.completeOnTimeout(true, 300, TimeUnit.MILLISECONDS);
+              }
+              permit
+                  .thenRunAsync(
+                      () -> seen.add(run.step("model", String.class, () -> "model")), pool)
+                  .get();
+              paying.get();
+              return seen.toString();
+            });
+    assertThatThrownBy(() -> handle.result(PATIENCE)).isInstanceOf(RunFailed.class);
+    down = false;
+    handle.resume();
+    assertThat(handle.result(PATIENCE)).isEqualTo("[model, pay]");
   }
 
   @Test

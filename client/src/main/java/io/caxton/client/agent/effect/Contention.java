@@ -37,15 +37,20 @@ final class Contention {
                 run, Threads.millis(), last == null ? -Threads.FOREVER : last.millisExcept(run)));
   }
 
-  /** Whether any call has just passed a limiter. This is weak evidence, so it expires. */
+  /** Whether any call has passed a limiter lately. This is weak evidence, so it expires. */
   static boolean isBusy(long waitedMillis) {
+    RUNNING.keySet().forEach(Contention::noteLag);
     return waitedMillis < BUSY_MILLIS_MAX && laggedMillis > Threads.millis() - QUIET_MILLIS;
   }
 
-  static void running(Operation operation) {
+  private static void noteLag(Operation operation) {
     if (operation.origin.getLagMillis() > LAG_MILLIS_MIN) {
       laggedMillis = Threads.millis();
     }
+  }
+
+  static void running(Operation operation) {
+    noteLag(operation);
     RUNNING.put(operation, Keys.withoutDigits(operation.key));
   }
 

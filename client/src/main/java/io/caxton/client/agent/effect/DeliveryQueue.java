@@ -31,7 +31,7 @@ final class DeliveryQueue {
     LOADING,
     /** The cluster has an earlier outcome that the worker has not seen. */
     GAP,
-    /** A plain timer may end before the next outcome. */
+    /** A plain timer may end, or a straggler may begin, before the next outcome. */
     EARLY,
     /** New code has added a marker, and waiting for it may have changed the order. */
     CHANGED,
@@ -220,6 +220,9 @@ final class DeliveryQueue {
       return admit(replaying);
     }
     Operation head = heap.peek().operation;
+    if (expected.stragglers.precede(head.number)) {
+      return Status.EARLY;
+    }
     // An inserted operation comes first in its turn, because the recorded ones may follow it.
     int last = head.number;
     for (Operation each : inserted) {
@@ -319,6 +322,7 @@ final class DeliveryQueue {
       return Status.EARLY;
     }
     expiredWaits.delivering(operation);
+    expected.stragglers.restart();
     expected.passed.delivering(operation);
     if (operation.kind == EntryKind.ENTRY_KIND_SIGNAL) {
       lastSignal = Math.max(lastSignal, operation.number);

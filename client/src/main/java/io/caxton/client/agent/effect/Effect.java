@@ -231,7 +231,7 @@ final class Effect {
     }
     String who =
         question.getState() == QuestionState.QUESTION_STATE_ANSWERED
-            ? question.getAnsweredBy()
+            ? (question.getAnsweredBy().isEmpty() ? "a person" : question.getAnsweredBy())
             : "the default";
     switch (question.getAnswer()) {
       case "repeat" -> attempt(one.number() + 1, "repeated, says " + who);

@@ -31,6 +31,7 @@ final class ExpectedOperations {
   final Set<String> overtaken = new HashSet<>();
 
   final PassedBranches passed;
+  final Stragglers stragglers;
 
   /** The code is known to have seen another order than before. */
   boolean reordered;
@@ -74,6 +75,7 @@ final class ExpectedOperations {
     history = scope.live.history;
     activity = scope.activity;
     passed = new PassedBranches(history);
+    stragglers = new Stragglers(history.repaired.getOrDefault(scope.prefix, List.of()), begun);
     nestedPatienceMillis = scope.live.replays() > 0 ? PATIENCE_MILLIS : NESTED_PATIENCE_MILLIS;
     permitPatienceMillis = Math.min(PATIENCE_MILLIS, 1_000L * (1 + scope.live.replays()));
     expected = new ArrayDeque<>(history.begunIn(scope.prefix));

@@ -36,6 +36,9 @@ final class History {
   /** The questions and groups of the byte-level API. This does not change after loading. */
   final Map<String, List<RecordedEffect>> derived = new HashMap<>();
 
+  /** By scope, the code's outcomes whose turn has been cleared. */
+  final Map<String, List<RecordedEffect>> repaired = new HashMap<>();
+
   final Set<String> reached = new HashSet<>();
   volatile String runId;
 
@@ -90,6 +93,12 @@ final class History {
         derived.computeIfAbsent(key, unused -> new ArrayList<>()).add(entry);
       } else {
         learn(entry);
+      }
+      if (entry.getOrigin().getRepaired() && entry.getOutcome() > 0 && !key.contains("caxton-")) {
+        repaired
+            .computeIfAbsent(
+                key.substring(0, entry.getOrigin().getScopeLength()), unused -> new ArrayList<>())
+            .add(entry);
       }
       if (isPassedMarker(entry)) {
         changedAt = Math.max(changedAt, entry.getOrigin().getInsertedAt());

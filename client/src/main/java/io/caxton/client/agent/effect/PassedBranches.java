@@ -29,7 +29,7 @@ final class PassedBranches {
   /** For each passed key, the turn after which entries may depend on it. */
   private final Map<String, Integer> turns = new HashMap<>();
 
-  /** The turn of the latest recorded wait that such a thread has reached. */
+  /** The turn of the latest recorded wait that such a thread has observed. */
   private int reached;
 
   private final Map<Integer, String> byOutcome = new HashMap<>();
@@ -89,11 +89,20 @@ final class PassedBranches {
 
   void delivering(Operation operation) {
     lastDelivered = operation;
+    // Beside a call, a wait may belong to a thread that does not depend on the race.
+    if (suspects.contains(operation.key)
+        && WAITS.contains(operation.kind)
+        && operation.scope.running.isEmpty()) {
+      history
+          .find(operation.key)
+          .ifPresent(wait -> reached = Math.max(reached, wait.getOrigin().getTurn()));
+    }
   }
 
   void arrivedInTime(String key) {
     if (joiners.isEmpty()) {
       turns.remove(key);
+      bypassed = turns.isEmpty() ? "" : bypassed;
     }
   }
 
@@ -114,7 +123,6 @@ final class PassedBranches {
     }
     joiners.add(Thread.currentThread());
     suspects.add(operation.key);
-    reached = WAITS.contains(operation.kind) ? Math.max(reached, turn) : reached;
 
     int position = scope.queue().position;
     String cause = byOutcome.getOrDefault(turn - 1, "");
@@ -179,8 +187,7 @@ final class PassedBranches {
 
   static FinalFailure replaced(RecordedEffect recorded, Operation effect) {
     return new FinalFailure(
-        "a replay began effect '%s' in place of the recorded '%s'"
-                .formatted(effect.key, recorded.getKey())
+        "a replay began '%s' in place of the recorded '%s'".formatted(effect.key, recorded.getKey())
             + ADVICE);
   }
 
@@ -210,6 +217,7 @@ final class PassedBranches {
       turns.clear();
       joiners.clear();
       suspects.clear();
+      bypassed = "";
     }
     return rival;
   }

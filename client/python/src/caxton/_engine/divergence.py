@@ -1,0 +1,110 @@
+"""Restarts or rejects a replay that takes another path than its history."""
+
+import math
+import random
+from collections import deque
+
+from caxton._engine.markers import record_passed
+from caxton._engine.passed_branches import lost_race, replaced
+from caxton._engine.scheduler import Scheduler
+from caxton._engine.scope import Operation, Scope, current_scope
+from caxton._engine.substitutions import SubstitutionGuard
+from caxton._engine.thread_hooks import starter
+from caxton._log import log
+from caxton._protocol import pb
+from caxton.errors import FinalFailure, RetryAfter
+
+ACTING_KINDS = (pb.ENTRY_KIND_EFFECT, pb.ENTRY_KIND_CHILD)
+_REPLAYS_MAX = 3
+# The runs whose replay was given up because a branch fell behind.
+_replayed_again: deque[str] = deque(maxlen=10_000)
+
+
+class DivergenceGuard:
+    def __init__(self, scheduler: Scheduler, task_id: str) -> None:
+        self._scheduler, self._task_id = scheduler, task_id
+        self._root, self._history = scheduler.root, scheduler.root.history
+        self._substitutions = SubstitutionGuard(self._history)
+
+    def began_call(self, operation: Operation) -> None:
+        if self._is_side_thread():
+            self._substitutions.began(operation)
+
+    def check_call(self, operation: Operation) -> None:
+        is_new = operation.kind in ACTING_KINDS and operation.key not in self._history.entries
+        if is_new and self._root.queue.passed:
+            self._check_passed_branches(operation)
+        if not is_new or operation.scope is not self._root:
+            return
+        if operation.origin.after_threads:
+            self.check_omissions(operation.origin.turn)
+        elif operation.origin.inserted_at and self._is_side_thread():
+            with self._scheduler.lock:
+                if problem := self._substitutions.before(operation):
+                    self.replay_again(self._root, problem)
+                    raise FinalFailure(problem)
+
+    def check_winner(self, key: str) -> None:
+        root, queue = self._root, self._root.queue
+        queue.passed.began(root.branch(), key)
+        if winner := queue.passed.lost_cause(key, queue.position):
+            self._record_losers()
+            self.replay_again(root, f"'{winner}' was not reached in time")
+            raise self._scheduler.exit(lost_race(winner, key), root)
+
+    def _record_losers(self) -> None:
+        for key in self._root.queue.passed.take_losers():
+            record_passed(self._scheduler.exchange, key, 0)
+
+    def _check_passed_branches(self, call: Operation) -> None:
+        outer, passed = call, self._root.queue.passed
+        while outer.scope.owner:
+            outer = outer.scope.owner
+        with self._scheduler.lock:
+            threads = self._root.activity.has_threads() and (
+                passed.lost_permit or not passed.joined
+            )
+            if not passed or (threads and outer.origin.site):
+                return
+            recorded, rejects = passed.rival(outer.key, outer.origin, threads)
+            if recorded:
+                if rejects:
+                    self._record_losers()
+                self.replay_again(call.scope, f"'{recorded}' was not reached in time")
+                if rejects:
+                    raise self._scheduler.exit(replaced(recorded, outer.key), call.scope)
+                passed.tolerant = True
+
+    def _is_side_thread(self) -> bool:
+        context = starter()
+        return bool(context and context.get(current_scope) is self._root)
+
+    def check_omissions(self, turn: float = math.inf) -> None:
+        with self._scheduler.lock:
+            if not self._scheduler.ended.done and (
+                reports := self._substitutions.after_threads(turn)
+            ):
+                problem = reports[0].step.failure
+                if self._substitutions.may_recover():
+                    self.replay_again(self._root, problem)
+                for report in reports:
+                    self._scheduler.exchange.queue(report)
+                raise self._scheduler.exit(FinalFailure(problem), self._root)
+
+    def replay_again(self, scope: Scope, problem: str) -> None:
+        """Ends the attempt without charging it, and returns only if that has not helped."""
+        if (count := _replayed_again.count(self._history.run_id)) < _REPLAYS_MAX:
+            if not self._scheduler.ended.done:
+                _replayed_again.append(self._history.run_id)
+            raise self._scheduler.exit(
+                RetryAfter(random.uniform(0, 4**count), problem, charged=False), scope
+            )
+
+    def arrived_late(self, scope: Scope, key: str) -> None:
+        problem = f"the handler reached '{key}' too late to observe it in its recorded order"
+        if scope.queue.is_hopeless(key):
+            problem += ", because a limiter now admits fewer operations"
+        else:
+            self.replay_again(scope, problem)
+        scope.queue.overtaken.clear()
+        log.warning("run %s continues in another order: %s", self._task_id, problem)
