@@ -25,29 +25,37 @@ function purchase(loser: "overlapping" | "later" | "unfinished", paid: string[],
   };
 }
 
+/** With `early`, the reminders end before the loser does. */
+function remindedPurchase(early: boolean, paid: string[]) {
+  const settled = gate();
+  let passes = 0;
+  return async (run: Run) => {
+    const pass = ++passes;
+    const branches = ["ann", "bob"].map(async (name) => {
+      if (name === "ann" && pass === 2) await gate().opened;
+      await run.step(name, () => (name === "bob" ? settled.opened : undefined));
+      return name;
+    });
+    const reminder = (early ? run.sleep("start", 500) : branches[1]!).then(async () => {
+      await run.sleep("first", 0);
+      await run.sleep("second", 0);
+    });
+    const winner = await Promise.race(branches);
+    await run.effect(`pay-${winner}`, () => paid.push(winner));
+    if (early) await reminder;
+    settled.open();
+    await reminder;
+    replay(run);
+  };
+}
+
 cases(0, {
   async "long: another branch's waits do not hide a recorded payment"({ call }) {
-    const paid: string[] = [];
-    const settled = gate();
-    let passes = 0;
-    await call(async (run) => {
-      const pass = ++passes;
-      const branches = ["ann", "bob"].map(async (name) => {
-        if (name === "ann" && pass === 2) await gate().opened;
-        await run.step(name, () => (name === "bob" ? settled.opened : undefined));
-        return name;
-      });
-      const reminder = branches[1]!.then(async () => {
-        await run.sleep("first", 0);
-        await run.sleep("second", 0);
-      });
-      const winner = await Promise.race(branches);
-      await run.effect(`pay-${winner}`, () => paid.push(winner));
-      settled.open();
-      await reminder;
-      replay(run);
-    });
-    assert.deepEqual(paid, ["ann"]);
+    for (const early of [false, true]) {
+      const paid: string[] = [];
+      await call(remindedPurchase(early, paid));
+      assert.deepEqual(paid, ["ann"]);
+    }
   },
 
   async "long: a branch that pays by itself is rejected"({ submit }) {

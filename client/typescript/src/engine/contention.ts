@@ -5,6 +5,7 @@ const QUIET_MILLIS = 5000;
 const SAME_KEY_MILLIS_MAX = 600_000;
 const OTHER_KEY_MILLIS_MAX = 60_000;
 const WATCHED_MAX = 10_000;
+const LAG_MILLIS_MIN = 1000;
 
 /** The steps and effects whose code is running in this process. */
 export const calls = new Set<{
@@ -30,7 +31,7 @@ export function noteBegun(key: string, lagged: boolean): void {
 
 /** Whether any operation has passed a limiter lately. This is weak evidence, so it expires. */
 export function isBusy(waited: number): boolean {
-  for (const { origin } of calls) if (origin.lagMillis) laggedAt = now();
+  for (const { origin } of calls) if (origin.lagMillis > LAG_MILLIS_MIN) laggedAt = now();
   return waited < OTHER_KEY_MILLIS_MAX && laggedAt > now() - Math.min(waited, QUIET_MILLIS);
 }
 

@@ -155,8 +155,9 @@ export class DeliveryQueue<T extends Ticket> {
       const { outcome } = this.history.known(ticket.key);
       // It was waiting for an outcome, and not for a limiter.
       if (this.reacting && (!outcome || outcome > this.#position)) this.passed.discard(ticket.key);
-      // During a race, a wait may belong to a branch that does not depend on it.
-      if (this.passed.joined || !this.races) this.passed.began(this.history.known(ticket.key));
+      // During a race of calls, a wait may belong to a branch that does not depend on it.
+      if (!ticket.isLocal && (this.passed.joined || !this.races || !this.openCalls))
+        this.passed.began(this.history.known(ticket.key));
     }
     if (known?.insertedAt) return this.#insert(ticket, known.turn, known.insertedAt);
     ticket.origin.turn = this.#position + 1;
@@ -453,7 +454,7 @@ export class DeliveryQueue<T extends Ticket> {
     if (inOrder) this.#position = Math.max(this.#position, this.#settled.pop()![0]);
     if (ticket.kind === pb.EntryKind.SIGNAL)
       this.lastSignal = Math.max(this.lastSignal, ticket.number!);
-    if (!this.#held.length) this.passed?.observedAlone(ticket.key);
+    if (!this.#held.length && !this.#inserted?.size) this.passed?.advanced();
     this.#stragglers?.restart();
     this.remove(ticket);
     this.reacting = true;

@@ -28,9 +28,10 @@ export class PassedBranches {
   /** For each passed key, the turn after which entries may depend on it. */
   readonly #turns = new Map<string, number>();
   joined = false;
-  /** The turn of the latest recorded wait that the code has observed. */
+  /** The turn of the latest recorded wait that the code has begun. */
+  #begunWait = 0;
+  /** The same as of the last outcome that it observed without a new call. */
   #reached = 0;
-  readonly #waits = new Map<string, number>();
   /** Further replays have not helped. */
   tolerant = false;
   /** The first key that an inserted operation has passed. */
@@ -92,13 +93,13 @@ export class PassedBranches {
     return true;
   }
 
-  began({ key, kind, origin }: Entry): void {
-    if (WAITS.includes(kind)) this.#waits.set(key, origin.turn);
+  began({ kind, origin }: Entry): void {
+    if (WAITS.includes(kind)) this.#begunWait = Math.max(this.#begunWait, origin.turn);
   }
 
-  /** Beside a held call, a wait may belong to a branch that does not depend on the race. */
-  observedAlone(key: string): void {
-    this.#reached = Math.max(this.#reached, this.#waits.get(key) ?? 0);
+  /** A wait beside a new call may belong to a branch that does not depend on the race. */
+  advanced(): void {
+    this.#reached = this.#begunWait;
   }
 
   /** Returns the passed operation that led to this one before, if another has done so now. */
@@ -128,18 +129,18 @@ export class PassedBranches {
     return undefined;
   }
 
-  /** Whether an earlier pass got beyond this call's branches, with no call outstanding. */
+  /** Whether an earlier pass got beyond this call's branches, with nothing outstanding. */
   hadFinished(call: string): boolean {
     const { outcome: end } = this.history.known(call);
     const names = new Set<string>();
     let last = Math.min(...this.#turns.values());
-    for (const { key, kind, outcome, origin } of this.history.begunIn("")) {
+    for (const { key, outcome, origin } of this.history.begunIn("")) {
       if (key.includes("caxton-")) continue;
       // The next item of a batch has a known name.
       if (origin.turn > last && !names.has(nameOf(key)))
         return end > 0 && end < origin.turn && !this.history.reached.has(key);
       names.add(nameOf(key));
-      if (!WAITS.includes(kind)) last = Math.max(last, outcome || Infinity);
+      last = Math.max(last, outcome || Infinity);
     }
     return false;
   }

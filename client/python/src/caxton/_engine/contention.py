@@ -9,6 +9,7 @@ _QUIET_SECONDS = 5
 _SAME_KEY_SECONDS_MAX = 600
 _OTHER_KEY_SECONDS_MAX = 60
 _WATCHED_MAX = 10_000
+_LAG_MILLIS_MIN = 1000
 # No name contains a digit.
 _ANY_LAGGED = "0"
 
@@ -37,7 +38,7 @@ def note_begun(key: str, lagged: bool) -> None:
 
 def is_busy(waited: float) -> bool:
     """Whether any operation has passed a limiter lately. This is weak evidence, so it expires."""
-    if any(call.origin.lag_millis for call in calls.copy()):
+    if any(call.origin.lag_millis > _LAG_MILLIS_MIN for call in calls.copy()):
         _begun_at[_ANY_LAGGED] = time.monotonic()
     recently = time.monotonic() - min(waited, _QUIET_SECONDS)
     return waited < _OTHER_KEY_SECONDS_MAX and _begun_at.get(_ANY_LAGGED, -math.inf) > recently

@@ -442,7 +442,7 @@ class DeliveryQueue(Generic[T]):
         if ticket.kind == pb.ENTRY_KIND_SIGNAL:
             self.last_signal = max(self.last_signal, ticket.number)
         if self.passed and not self._held and not self._inserted:
-            self.passed.observed_alone(ticket.key)
+            self.passed.advanced()
         if self.stragglers:
             self.stragglers.restart()
         self.remove(ticket)

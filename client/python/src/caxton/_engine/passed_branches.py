@@ -48,8 +48,9 @@ class PassedBranches:
         self._turns: dict[str, int] = {}
         self.joined = False
         self._first = math.inf
-        # The turn of the latest recorded wait that the code has observed since the join.
-        self._reached = 0
+        # The turn of the latest recorded wait that the code has begun since the join, and
+        # the same as of the last outcome that it observed without a new call.
+        self._begun_wait = self._reached = 0
 
     def __bool__(self) -> bool:
         return bool(self._turns)
@@ -96,12 +97,12 @@ class PassedBranches:
         if recorded and recorded.origin.turn <= self._first:
             return
         self.joined |= self.observer not in (0, site)
-
-    def observed_alone(self, key: str) -> None:
-        """Beside a held call, a wait may belong to a branch that does not depend on the race."""
-        recorded = self._history.entries.get(key)
         if self.joined and recorded and recorded.kind in _WAITS:
-            self._reached = max(self._reached, recorded.origin.turn)
+            self._begun_wait = max(self._begun_wait, recorded.origin.turn)
+
+    def advanced(self) -> None:
+        """A wait beside a new call may belong to a branch that does not depend on the race."""
+        self._reached = self._begun_wait
 
     def lost_cause(self, key: str, position: int) -> str:
         """Returns the passed operation that led to this one before, if another has done so now."""
@@ -143,14 +144,13 @@ class PassedBranches:
         return sibling, bool(sibling) and self._had_finished(sibling)
 
     def _had_finished(self, call: str) -> bool:
-        """Whether an earlier pass got beyond this call's branches, with no call outstanding."""
+        """Whether an earlier pass got beyond this call's branches, with nothing outstanding."""
         last, end = 0.0, self._history.entries[call].outcome
         for each in self._history.begun_in(""):
             is_own = not each.origin.site and "caxton-" not in each.key
             if is_own and each.origin.turn > max(last, self._first):
                 return 0 < end < each.origin.turn and each.key not in self._history.reached
-            if each.kind not in _WAITS:
-                last = max(last, each.outcome or math.inf)
+            last = max(last, each.outcome or math.inf)
         return False
 
     def _clear(self) -> None:

@@ -324,6 +324,9 @@ final class DeliveryQueue {
     expiredWaits.delivering(operation);
     expected.stragglers.restart();
     expected.passed.delivering(operation);
+    if (held.isEmpty() && inserted.isEmpty()) {
+      expected.passed.advanced();
+    }
     if (operation.kind == EntryKind.ENTRY_KIND_SIGNAL) {
       lastSignal = Math.max(lastSignal, operation.number);
     }

@@ -29,7 +29,10 @@ final class PassedBranches {
   /** For each passed key, the turn after which entries may depend on it. */
   private final Map<String, Integer> turns = new HashMap<>();
 
-  /** The turn of the latest recorded wait that such a thread has observed. */
+  /** The turn of the latest recorded wait that such a thread has begun. */
+  private int begunWait;
+
+  /** The same as of the last outcome that was observed without a new call. */
   private int reached;
 
   private final Map<Integer, String> byOutcome = new HashMap<>();
@@ -89,14 +92,11 @@ final class PassedBranches {
 
   void delivering(Operation operation) {
     lastDelivered = operation;
-    // Beside a call, a wait may belong to a thread that does not depend on the race.
-    if (suspects.contains(operation.key)
-        && WAITS.contains(operation.kind)
-        && operation.scope.running.isEmpty()) {
-      history
-          .find(operation.key)
-          .ifPresent(wait -> reached = Math.max(reached, wait.getOrigin().getTurn()));
-    }
+  }
+
+  /** A wait beside a new call may belong to a thread that does not depend on the race. */
+  void advanced() {
+    reached = begunWait;
   }
 
   void arrivedInTime(String key) {
@@ -123,6 +123,7 @@ final class PassedBranches {
     }
     joiners.add(Thread.currentThread());
     suspects.add(operation.key);
+    begunWait = WAITS.contains(operation.kind) ? Math.max(begunWait, turn) : begunWait;
 
     int position = scope.queue().position;
     String cause = byOutcome.getOrDefault(turn - 1, "");
