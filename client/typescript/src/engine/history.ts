@@ -23,7 +23,8 @@ export class History {
   readonly effectsByName = new Map<string, Entry[]>();
   /** All outcomes up to this number are known. */
   seen = 0;
-  seenAtStart = 0;
+  /** The latest turn of an earlier pass, apart from insertions. */
+  lastTurn = 0;
   #losers?: Set<string>;
   /** By scope, the code's outcomes whose turn has been cleared. */
   repaired?: Map<string, Entry[]>;
@@ -45,7 +46,8 @@ export class History {
 
   load(entries: Entry[], outcomes: number): void {
     this.completeThrough(outcomes);
-    this.seenAtStart = outcomes;
+    for (const { origin } of entries)
+      if (!origin.insertedAt) this.lastTurn = Math.max(this.lastTurn, origin.turn);
     for (const { key } of entries) if (key.startsWith(LOSER)) (this.#losers ??= new Set()).add(key);
     for (const entry of entries) this.learn(entry);
     for (const entry of entries)

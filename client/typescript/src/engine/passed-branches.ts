@@ -55,11 +55,11 @@ export class PassedBranches {
       this.#insertions.clear();
     }
     if (site) this.#addedSites.add(site);
-    if (insertedAt > this.history.seenAtStart) this.#insertions.add(insertedAt);
+    if (insertedAt >= this.history.lastTurn) this.#insertions.add(insertedAt);
     this.#note(key, turn);
   }
 
-  /** Returns the markers that keep this pass's insertions from coming first again. */
+  /** Returns the markers that keep the latest insertions from coming first again. */
   takeLosers(): string[] {
     const keys = [...this.#insertions].map((at) => LOSER + at);
     this.#insertions.clear();

@@ -160,13 +160,20 @@ class Detours:
         item = pb.RunItem(key=key + VOID, origin=origin, step={"value": True})
         self._live.scheduler.exchange.queue(item)
 
+    def holds_thread(self, extensible: bool) -> bool:
+        own = not self._scope.owner and self._can_record()
+        return own and self._live.divergence.holds_timeout(extensible)
+
     def thread_timed_out(self, seconds: float) -> None:
         """Makes a replay hold back the next outcome until this wait has expired again."""
         live, scope = self._live, self._scope
         with live.lock:
             key = f"{_PREFIX}{scope.queue.position}-thread"
             known = key in live.history.entries
-            useless = not scope.queue.open or scope.queue.missing() or self._is_full()
+            contested = scope.queue.open or (
+                not scope.owner and scope.activity.has_unfinished_threads()
+            )
+            useless = not contested or scope.queue.missing() or self._is_full()
             if scope.queue.has_begun(key) or (useless and not known) or not self._can_record():
                 return
             # A loop that polls needs only one entry between two outcomes.

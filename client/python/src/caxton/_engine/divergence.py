@@ -9,7 +9,7 @@ from caxton._engine.passed_branches import lost_race, replaced
 from caxton._engine.scheduler import Scheduler
 from caxton._engine.scope import Operation, Scope, current_scope
 from caxton._engine.substitutions import SubstitutionGuard
-from caxton._engine.thread_hooks import starter
+from caxton._engine.thread_hooks import has_branches, starter
 from caxton._log import log
 from caxton._protocol import pb
 from caxton.errors import FinalFailure, RetryAfter
@@ -20,11 +20,20 @@ _REPLAYS_MAX = 3
 _replayed_again: deque[str] = deque(maxlen=10_000)
 
 
+def _timed_out(key: str) -> FinalFailure:
+    return FinalFailure(
+        f"a timeout expired in a replay before the recorded '{key}'. Take a limiter's permit "
+        "inside the step or effect, or resume the run when the limiter is free"
+    )
+
+
 class DivergenceGuard:
     def __init__(self, scheduler: Scheduler, task_id: str) -> None:
         self._scheduler, self._task_id = scheduler, task_id
         self._root, self._history = scheduler.root, scheduler.root.history
         self._substitutions = SubstitutionGuard(self._history)
+        # A timeout of the handler's thread has been extended since its last operation.
+        self.extended = False
 
     def began_call(self, operation: Operation) -> None:
         if self._is_side_thread():
@@ -36,6 +45,12 @@ class DivergenceGuard:
             self._check_passed_branches(operation)
         if not is_new or operation.scope is not self._root:
             return
+        if has_branches.get() and self._is_side_thread():
+            with self._scheduler.lock:
+                # A thread that joins others may have got another winner.
+                if twin := self._substitutions.twin(operation):
+                    self._record_losers(certain=True)
+                    self._reject(replaced(twin, operation.key))
         if operation.origin.after_threads:
             self.check_omissions(operation.origin.turn)
         elif operation.origin.inserted_at and self._is_side_thread():
@@ -43,6 +58,32 @@ class DivergenceGuard:
                 if problem := self._substitutions.before(operation):
                     self.replay_again(self._root, problem)
                     raise FinalFailure(problem)
+
+    def holds_timeout(self, extensible: bool) -> bool:
+        """Whether the handler's thread once observed more of its threads before it continued."""
+        with self._scheduler.lock:
+            queue = self._root.queue
+            missing, own = queue.missing(), next(queue.missing_own(), None)
+            if not missing or not own or own.origin.turn <= queue.position + 1:
+                return False
+            if not extensible:
+                self._reject(_timed_out(missing.key))
+            self.extended = True
+            return queue.holds_deadline(missing)
+
+    def check_extension(self, key: str) -> None:
+        """The key is that of the thread's next operation, or empty if the handler has returned."""
+        with self._scheduler.lock:
+            self.extended, queue = False, self._root.queue
+            own = next((each for each in queue.missing_own() if "caxton-" not in each.key), None)
+            if own and (missing := queue.missing()):
+                is_early = missing.origin.site and 0 < missing.outcome < own.origin.turn
+                if is_early or key not in self._history.entries:
+                    self._reject(_timed_out(missing.key))
+
+    def _reject(self, failure: FinalFailure) -> None:
+        self.replay_again(self._root, str(failure))
+        raise self._scheduler.exit(failure, self._root)
 
     def check_winner(self, key: str) -> None:
         root, queue = self._root, self._root.queue
@@ -52,8 +93,8 @@ class DivergenceGuard:
             self.replay_again(root, f"'{winner}' was not reached in time")
             raise self._scheduler.exit(lost_race(winner, key), root)
 
-    def _record_losers(self) -> None:
-        for key in self._root.queue.passed.take_losers():
+    def _record_losers(self, certain: bool = False) -> None:
+        for key in self._root.queue.passed.take_losers(certain):
             record_passed(self._scheduler.exchange, key, 0)
 
     def _check_passed_branches(self, call: Operation) -> None:

@@ -29,7 +29,8 @@ class History:
         self.reached: set[str] = set()
         # All outcomes up to this number are known.
         self.seen = 0
-        self.seen_at_start = 0
+        # The latest turn of an earlier pass, apart from insertions.
+        self.last_turn = 0
         self._losers: set[str] = set()
         # By scope, the code's outcomes whose turn has been cleared.
         self.repaired: dict[str, list[Message]] = {}
@@ -50,7 +51,9 @@ class History:
 
     def load(self, entries: Sequence[Message], outcomes: int) -> None:
         self.complete_through(outcomes)
-        self.seen_at_start = outcomes
+        self.last_turn = max(
+            (e.origin.turn for e in entries if not e.origin.inserted_at), default=0
+        )
         self._losers = {entry.key for entry in entries if entry.key.startswith(LOSER)}
         for entry in entries:
             self.learn(entry)

@@ -118,6 +118,8 @@ class Invocation:
             self.check()
             result = await handler()
             await self._run_forgotten_tasks()
+            if self.divergence.extended:
+                self.divergence.check_extension("")
             self.divergence.check_omissions()
             if self.observer:
                 self.observer.returned(result)
@@ -361,6 +363,8 @@ class Invocation:
         with self.lock:
             if key in scope.queue.overtaken:
                 self.divergence.arrived_late(scope, key)
+            if self.divergence.extended and not (scope.owner or scope.branch() or "caxton-" in key):
+                self.divergence.check_extension(key)
             scope.activity.enter()
             operation = self.scheduler.operations[key] = Operation(scope, key, kind)
             self.history.reached.add(key)

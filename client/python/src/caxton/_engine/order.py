@@ -4,7 +4,7 @@ import heapq
 import itertools
 import time
 from collections import deque
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from enum import Enum, auto
 from typing import Generic, TypeVar
 
@@ -283,6 +283,10 @@ class DeliveryQueue(Generic[T]):
             self._expected.popleft()
             self._end_wait()
         return self._expected[0] if self._expected else None
+
+    def missing_own(self) -> Iterator[Message]:
+        """Yields the missing entries that no branch began."""
+        return (e for e in self._expected if not e.origin.site and e.key not in self._begun)
 
     def _end_wait(self) -> None:
         if self._queued:

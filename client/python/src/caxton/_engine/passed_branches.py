@@ -66,13 +66,13 @@ class PassedBranches:
             self._insertions.clear()
             self._added_sites.clear()
         self._added_sites.add(origin.site)
-        if origin.inserted_at > self._history.seen_at_start:
+        if origin.inserted_at >= self._history.last_turn:
             self._insertions.add(origin.inserted_at)
 
-    def take_losers(self) -> list[str]:
-        """Returns the markers that keep this pass's insertions from coming first again."""
+    def take_losers(self, certain: bool) -> list[str]:
+        """Returns the markers that keep the latest insertions from coming first again."""
         insertions, self._insertions = sorted(self._insertions), set()
-        return [f"{LOSER}{at}" for at in insertions if self._bypassed in self._turns]
+        return [f"{LOSER}{at}" for at in insertions if self._bypassed in self._turns or certain]
 
     def bypass(self, key: str, turn: int) -> None:
         if self._bypassed not in self._turns:

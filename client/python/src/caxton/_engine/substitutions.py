@@ -60,6 +60,10 @@ class SubstitutionGuard:
             self._inserted |= dict.fromkeys(words, effect.key)
         return ""
 
+    def twin(self, effect: Operation) -> str:
+        """Returns a missing call from the same line of code."""
+        return next((e.key for e in self._update() if e.origin.site == effect.origin.site), "")
+
     def after_threads(self, turn: float) -> list[Message]:
         """Returns a failed entry for each recorded call that the finished threads have left out.
 

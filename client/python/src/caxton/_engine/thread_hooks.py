@@ -3,6 +3,7 @@
 They inherit no context. Outside a handler's context, the wrappers only pass the call on.
 """
 
+import sys
 import threading
 from collections.abc import Callable
 from concurrent.futures import Future, ThreadPoolExecutor
@@ -16,6 +17,10 @@ from caxton._engine.loop_hooks import current_activity
 from caxton._engine.wake_order import ConditionWait
 from caxton._runtime import Promise
 
+_HOLD_SECONDS = 0.1
+
+# Whether the calling job or thread has started further ones.
+has_branches: ContextVar[bool] = ContextVar("caxton_has_branches", default=False)
 _submitter: ContextVar[Context | None] = ContextVar("caxton_submitter", default=None)
 
 
@@ -42,9 +47,11 @@ def watch_threads() -> None:
             return plain_submit(pool, function, *args, **options)
 
         site = call_site()
+        has_branches.set(has_branches.get() or not activity.in_call)
 
         def run() -> Any:
             token, outer = _submitter.set(context), branch_site.set(site)
+            has_branches.set(False)
             try:
                 return function(*args, **options)
             finally:
@@ -85,13 +92,14 @@ def watch_threads() -> None:
         context = None if pooled else _context()
         if context and (activity := context.get(current_activity)) and not activity.closed:
             thread._caxton_starter = context
+            has_branches.set(has_branches.get() or not (activity.in_call or thread.daemon))
             activity.started.append(thread)
         plain_start(thread)
 
-    @wraps(plain_wait := threading.Condition.wait)
-    def wait(condition: threading.Condition, timeout: float | None = None) -> bool:
-        """Futures, events, queues and semaphores all wait here."""
-        activity = owner = current_activity.get()
+    plain_wait = threading.Condition.wait
+
+    def wait_in_order(condition: threading.Condition, timeout: float | None) -> bool:
+        owner = current_activity.get()
         if not owner and (context := starter()):
             owner = context.get(current_activity)
             # A library's background thread is not part of the handler.
@@ -105,9 +113,26 @@ def watch_threads() -> None:
             finally:
                 del owner.conditions[threading.get_ident()]
                 ordered.finish()
-        elif plain_wait(condition, timeout):
+            return False
+        return plain_wait(condition, timeout)
+
+    @wraps(plain_wait)
+    def wait(condition: threading.Condition, timeout: float | None = None) -> bool:
+        """Futures, events, queues and semaphores all wait here."""
+        if wait_in_order(condition, timeout):
             return True
+        activity = current_activity.get()
         if timeout and activity and not activity.in_call and (detours := activity.detours):
+            # That function checks its deadline itself.
+            caller = sys._getframe(1).f_back
+            extensible, held = not caller or caller.f_code.co_name != "as_completed", False
+            while activity.is_reader() and detours.holds_thread(extensible):
+                held = True
+                if wait_in_order(condition, _HOLD_SECONDS):
+                    return True
+            # The thread that got the last outcome has yet to pass it on.
+            if held and wait_in_order(condition, min(max(timeout, _HOLD_SECONDS), 1)):
+                return True
             detours.thread_timed_out(max(timeout, 0))
         return False
 

@@ -177,6 +177,10 @@ final class Activity {
     return outside.keySet().stream().anyMatch(thread -> blocker(thread).endsWith("Task"));
   }
 
+  static boolean isInTimedJoin(Thread thread) {
+    return thread.getState() == Thread.State.TIMED_WAITING && JOIN.matcher(blocker(thread)).find();
+  }
+
   private static String blocker(Thread thread) {
     Object blocker = LockSupport.getBlocker(thread);
     return blocker == null ? "" : blocker.getClass().getName();

@@ -321,6 +321,9 @@ final class DeliveryQueue {
     if (pace.isEarly(operation) || expiredWaits.isEarly(operation)) {
       return Status.EARLY;
     }
+    if (prefix.isEmpty()) {
+      operation.scope.live.timedJoins.delivered(Math.max(position, inOrder ? operation.number : 0));
+    }
     expiredWaits.delivering(operation);
     expected.stragglers.restart();
     expected.passed.delivering(operation);
@@ -338,7 +341,7 @@ final class DeliveryQueue {
       heap.remove();
       position = Math.max(position, operation.number);
     } else if (operation.origin.getSite() != 0 && operation.kind != EntryKind.ENTRY_KIND_VALUE) {
-      expected.passed.inserted(operation.origin);
+      expected.passed.inserted(operation);
       // The inserted operation may be the loser of a race, which left no entry.
       Stream.of(history.entries.get(heap.element().operation.key), expected.missing())
           .filter(each -> each != null && each.getOrigin().getInsertedAt() == 0)

@@ -160,7 +160,7 @@ final class Effect {
     Optional<RuntimeException> later = RetryRequests.asksForLater(error.get());
     if (later.isEmpty() && unknowns >= triesMax()) {
       unknowns = 0;
-      String doubt = "effect '" + key + "' got no response, so its outcome is unknown";
+      String doubt = "effect '" + key + "' may have acted, so its outcome is unknown";
       later =
           Optional.of(
               retryAfter.isPresent()

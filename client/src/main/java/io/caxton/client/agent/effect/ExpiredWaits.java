@@ -72,7 +72,7 @@ final class ExpiredWaits {
         && scope
             .live
             .history
-            .find(key(next))
+            .find(key(next.key))
             .filter(entry -> waited < Long.parseLong(entry.getResult().toStringUtf8()))
             .isPresent();
   }
@@ -81,18 +81,19 @@ final class ExpiredWaits {
     delivered = true;
     Invocation live = scope.live;
     if (!current.equals(first)
-        && live.history.find(key(next)).isEmpty()
+        && live.history.find(key(next.key)).isEmpty()
         && !live.journal.log.isOlder()
+        && !live.timedJoins.hasExpiredEarly()
         && recorded++ < RECORDED_MAX) {
       ByteString millis = ByteString.copyFromUtf8(Long.toString(Threads.millis() - sinceMillis));
       live.scheduler.exchange.queue(
           RunItem.newBuilder()
-              .setKey(key(next))
+              .setKey(key(next.key))
               .setStep(RecordStep.newBuilder().setValue(true).setResult(millis)));
     }
   }
 
-  private static String key(Operation next) {
-    return Keys.TIMER + Keys.digest(next.key);
+  static String key(String next) {
+    return Keys.TIMER + Keys.digest(next);
   }
 }

@@ -45,7 +45,12 @@ final class History {
   /** All outcomes up to this number are known. */
   int seen;
 
-  int seenAtStart;
+  /** The latest turn of an earlier pass, apart from insertions. */
+  int lastTurn;
+
+  /** The latest outcome that another thread than the handler's observed in an earlier pass. */
+  int lastThreadOutcome;
+
   long latestWallMillis;
 
   /** The last turn that was recorded before new code added a version marker. */
@@ -79,7 +84,6 @@ final class History {
 
   void load(GetRunResponse run) {
     completeThrough(run.getRun().getOutcomes());
-    seenAtStart = seen;
     run.getEntriesList().stream()
         .map(RecordedEffect::getKey)
         .filter(key -> key.startsWith(LOSER))
@@ -99,6 +103,12 @@ final class History {
             .computeIfAbsent(
                 key.substring(0, entry.getOrigin().getScopeLength()), unused -> new ArrayList<>())
             .add(entry);
+      }
+      if (entry.getOrigin().getInsertedAt() == 0) {
+        lastTurn = Math.max(lastTurn, entry.getOrigin().getTurn());
+      }
+      if (entry.getOrigin().getSite() != 0) {
+        lastThreadOutcome = Math.max(lastThreadOutcome, entry.getOutcome());
       }
       if (isPassedMarker(entry)) {
         changedAt = Math.max(changedAt, entry.getOrigin().getInsertedAt());

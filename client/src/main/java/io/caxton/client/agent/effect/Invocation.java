@@ -48,6 +48,7 @@ final class Invocation {
   final ForeignWaits foreignWaits = new ForeignWaits(this);
   final ArgumentGuard arguments = new ArgumentGuard(this);
   final SubstitutionGuard substitutions = new SubstitutionGuard(this);
+  final TimedJoins timedJoins = new TimedJoins(this);
   final StartOrder startOrder = new StartOrder(this);
   final DrainGate drain = new DrainGate(this);
   final Rechecks rechecks = new Rechecks(this);
@@ -64,7 +65,7 @@ final class Invocation {
   volatile Optional<GuardedState> guardedState = Optional.empty();
   volatile Observer observer = Observer.NONE;
   private final ReentrantLock loading = new ReentrantLock();
-  private volatile boolean loaded;
+  volatile boolean loaded;
 
   Invocation(RunLog log, RunItem.Builder subject, String runId, Host host, Thread handler) {
     this.host = host;
@@ -74,6 +75,9 @@ final class Invocation {
     root.activity.enter(handler);
     if (handler.equals(Thread.currentThread())) {
       new ThreadScope(root, true, false).bind();
+    }
+    if (!runId.isEmpty()) {
+      timedJoins.watch();
     }
   }
 
@@ -120,6 +124,11 @@ final class Invocation {
     interrupted();
     if (succeeded && !history.runId.isEmpty()) {
       load();
+    }
+    synchronized (lock) {
+      if (succeeded && !scheduler.ended.isDone()) {
+        timedJoins.check("").ifPresent(scheduler::fail);
+      }
     }
     leaveSteps(succeeded);
     finish(root);
@@ -319,6 +328,14 @@ final class Invocation {
       }
       if (scope.queue().expected.isLate(key, scope.queue().position)) {
         replayAgain(scope, key);
+      }
+      if (scope.isRoot() && Thread.currentThread().equals(root.main)) {
+        timedJoins
+            .check(key)
+            .ifPresent(
+                error -> {
+                  throw fail(error, scope);
+                });
       }
       scheduler.operations.put(key, operation);
       // If a pool has called a try, the other threads of that pool are its siblings.

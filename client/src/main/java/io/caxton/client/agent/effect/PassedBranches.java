@@ -1,5 +1,7 @@
 package io.caxton.client.agent.effect;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
 import io.caxton.client.agent.FinalFailure;
 import io.caxton.v1.EntryKind;
 import io.caxton.v1.Origin;
@@ -44,7 +46,8 @@ final class PassedBranches {
   /** Another call from one of these is the same addition in another item. */
   private final Set<Integer> addedSites = new HashSet<>();
 
-  private final Set<Integer> insertions = new HashSet<>();
+  /** The inserted operations whose threads have not gone on to a recorded one. */
+  private final SetMultimap<Thread, Integer> insertions = HashMultimap.create();
 
   private RecordedEffect firstPassed;
   private Operation lastDelivered;
@@ -67,14 +70,14 @@ final class PassedBranches {
     note(entry, entry.getOutcome());
   }
 
-  void inserted(Origin origin) {
+  void inserted(Operation operation) {
+    Origin origin = operation.origin;
     if (!turns.containsKey(bypassed)) {
-      insertions.clear();
       addedSites.clear();
     }
     addedSites.add(origin.getSite());
-    if (origin.getInsertedAt() > history.seenAtStart) {
-      insertions.add(origin.getInsertedAt());
+    if (origin.getInsertedAt() >= history.lastTurn) {
+      insertions.put(operation.caller, origin.getInsertedAt());
     }
   }
 
@@ -109,6 +112,13 @@ final class PassedBranches {
   /** Ends the attempt if a passed operation led to this one before, and another has done so now. */
   void began(Operation operation) {
     Scope scope = operation.scope;
+    if (!insertions.isEmpty()
+        && history
+            .find(operation.key)
+            .filter(each -> each.getOrigin().getTurn() > 0 && each.getOrigin().getInsertedAt() == 0)
+            .isPresent()) {
+      insertions.removeAll(Thread.currentThread());
+    }
     if (turns.isEmpty() || !scope.isRoot() || !hasJoined(operation)) {
       return;
     }
@@ -160,12 +170,12 @@ final class PassedBranches {
     return Keys.withoutDigits(key).equals(Keys.withoutDigits(firstPassed.getKey()));
   }
 
-  private void reject(Scope scope, FinalFailure failure) {
-    if (turns.containsKey(bypassed)) {
-      // These markers keep this pass's insertions from coming first again.
-      insertions.forEach(at -> new VersionMarkers(scope.live).record(History.LOSER + at, 0));
-      insertions.clear();
-    }
+  void reject(Scope scope, FinalFailure failure) {
+    // These markers keep the insertions from coming first again.
+    insertions.values().stream()
+        .distinct()
+        .forEach(at -> new VersionMarkers(scope.live).record(History.LOSER + at, 0));
+    insertions.clear();
     scope.live.replayIfAllowed(scope, failure.getMessage());
     throw scope.live.fail(failure, scope);
   }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Notices a replay in which another thread wins a lock, and acts instead of the recorded one. A
@@ -41,6 +42,9 @@ final class SubstitutionGuard {
 
   /** The effects that began before their recorded turn, by their action. */
   private final Map<String, String> early = new HashMap<>();
+
+  /** The threads, apart from the handler's own, that have created further ones. */
+  final Set<Thread> parents = ConcurrentHashMap.newKeySet();
 
   private final Set<Thread> threads = new HashSet<>();
   private RecordedEffect lastJoin = RecordedEffect.getDefaultInstance();
@@ -118,6 +122,9 @@ final class SubstitutionGuard {
       live.check(live.root);
     }
     Thread caller = effect.isLocal() ? effect.caller : Thread.currentThread();
+    if (isOnSideThread(effect, caller) && parents.contains(caller)) {
+      checkJoin(effect);
+    }
     if (effect.origin.getInsertedAt() == 0 || !isOnSideThread(effect, caller)) {
       return;
     }
@@ -132,8 +139,7 @@ final class SubstitutionGuard {
           && recorded.getOutcome() > 0
           && recorded.getOutcome() < lastJoin.getOrigin().getTurn()) {
         String problem = describe(recorded.getKey(), effect.key) + ADVICE;
-        live.replayIfAllowed(live.root, problem);
-        throw live.fail(new FinalFailure(problem), live.root);
+        live.root.queue().expected.passed.reject(live.root, new FinalFailure(problem));
       }
       if (inserted.isEmpty()) {
         Invocation.LOG.log(
@@ -141,6 +147,22 @@ final class SubstitutionGuard {
             "run " + live.history.runId + ": " + describe(recorded.getKey(), effect.key));
       }
       words.forEach(word -> inserted.put(word, effect.key));
+    }
+  }
+
+  /**
+   * A thread that joins others may have got another winner, unless its line of code has caught up.
+   */
+  private void checkJoin(Operation effect) {
+    update();
+    for (RecordedEffect recorded : unreached) {
+      if (recorded.getOrigin().getSite() == effect.origin.getSite()) {
+        live.root
+            .queue()
+            .expected
+            .passed
+            .reject(live.root, PassedBranches.replaced(recorded, effect));
+      }
     }
   }
 

@@ -2,6 +2,7 @@ package io.caxton.client.agent.effect;
 
 import java.lang.ref.WeakReference;
 import java.util.Optional;
+import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 
@@ -16,7 +17,7 @@ record ThreadScope(WeakReference<Scope> scope, boolean direct, AtomicBoolean uns
   private static final ThreadScope NONE = new ThreadScope(null, false, false);
   private static final Pattern JDK =
       Pattern.compile("(java|jdk|com\\.google)\\..*|.*\\.ThreadScope(\\$.*)?");
-  private static final Pattern SDK = Pattern.compile("io\\.(grpc|caxton\\.client)\\..*");
+  static final Pattern SDK = Pattern.compile("io\\.(grpc|caxton\\.client)\\..*");
   private static final ThreadLocal<ThreadScope> CURRENT =
       new InheritableThreadLocal<>() {
         @Override
@@ -34,6 +35,8 @@ record ThreadScope(WeakReference<Scope> scope, boolean direct, AtomicBoolean uns
           ThreadScope child = new ThreadScope(creator, false, true);
           if (creator.isRoot() && parent.direct) {
             creator.live.startOrder.before(child.unseen);
+          } else if (creator.isRoot() && !ForkJoinTask.inForkJoinPool()) {
+            creator.live.substitutions.parents.add(Thread.currentThread());
           }
           return child;
         }

@@ -1,0 +1,159 @@
+package io.caxton.client.agent.effect;
+
+import io.caxton.client.agent.FinalFailure;
+import io.caxton.v1.RecordedEffect;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * Ends a replay in which the handler's own thread gives up on a thread that once answered in time,
+ * as {@code get(timeout)} can at a busy limiter. Java has no hook for this, so the thread is
+ * sampled.
+ */
+final class TimedJoins {
+  private static final long SAMPLE_MILLIS = 20;
+
+  /** A wait that ends so soon after an outcome has probably not expired. */
+  private static final long REACTION_MILLIS = 100;
+
+  private static final Pattern JDK = Pattern.compile("(java|jdk)\\..*");
+
+  private final Invocation live;
+  private final Set<String> names = new HashSet<>();
+
+  /** Where the last sample found the thread in a timed join. */
+  private List<StackTraceElement> place = List.of();
+
+  private long deliveredMillis = -Threads.FOREVER;
+  private int position;
+
+  /** The position at which a join has expired since the thread's last operation, or -1. */
+  private int expiredAt = -1;
+
+  TimedJoins(Invocation live) {
+    this.live = live;
+  }
+
+  /** Samples until the replay has caught up. */
+  void watch() {
+    Threads.after(
+        SAMPLE_MILLIS,
+        live.scheduler.closed,
+        () -> {
+          synchronized (live.lock) {
+            if (!live.root.closed && (!live.loaded || position < live.history.lastThreadOutcome)) {
+              moveTo(sample());
+              watch();
+            }
+          }
+        });
+  }
+
+  private List<StackTraceElement> sample() {
+    Thread main = live.root.main;
+    if (!Activity.isInTimedJoin(main) || (live.loaded && !live.root.activity.isOutside(main))) {
+      return List.of();
+    }
+    List<StackTraceElement> stack = List.of(main.getStackTrace());
+    boolean own =
+        stack.stream()
+            .map(StackTraceElement::getClassName)
+            .dropWhile(JDK.asMatchPredicate())
+            .limit(1)
+            .noneMatch(ThreadScope.SDK.asMatchPredicate());
+    boolean closing = stack.stream().anyMatch(frame -> frame.getMethodName().equals("close"));
+    return own && !closing ? stack : List.of();
+  }
+
+  private void moveTo(List<StackTraceElement> next) {
+    boolean ended = !place.isEmpty() && !place.equals(next);
+    if (ended && expiredAt < 0 && Threads.millis() - deliveredMillis > REACTION_MILLIS) {
+      expiredAt = position;
+    }
+    place = next;
+  }
+
+  void delivered(int position) {
+    if (!place.isEmpty()) {
+      moveTo(sample());
+    }
+    this.position = position;
+    deliveredMillis = Threads.millis();
+  }
+
+  /** Whether the history must not record this expiry, because it contradicts a later entry. */
+  boolean hasExpiredEarly() {
+    return expiredAt >= 0 && missed(expiredAt, "").isPresent();
+  }
+
+  /** Returns what ends the attempt. The key is that of the thread's next operation, or empty. */
+  Optional<RuntimeException> check(String key) {
+    if (live.history.lastThreadOutcome == 0) {
+      return Optional.empty();
+    }
+    boolean waited = !place.isEmpty();
+    moveTo(List.of());
+    int expired = expiredAt;
+    expiredAt = -1;
+    Optional<RecordedEffect> recorded = live.history.find(key);
+    boolean polls =
+        !names.add(Keys.withoutDigits(key))
+            && recorded.filter(each -> !each.getOrigin().getAfterThreads()).isPresent();
+    if (polls || (!waited && expired < 0)) {
+      return Optional.empty();
+    }
+    Optional<RecordedEffect> missed =
+        missed(position, key).filter(each -> recorded.isEmpty() || isHeldUp(each));
+    if (missed.isEmpty() && expired >= 0 && recorded.isEmpty()) {
+      missed =
+          missed(expired, key)
+              .filter(each -> live.history.find(ExpiredWaits.key(each.getKey())).isEmpty());
+    }
+    return missed
+        .map(TimedJoins::describe)
+        .flatMap(
+            problem ->
+                live.nextReplay(problem)
+                    .or(
+                        () ->
+                            expired < 0
+                                ? Optional.empty()
+                                : Optional.of(new FinalFailure(problem))));
+  }
+
+  private boolean isHeldUp(RecordedEffect outcome) {
+    return !live.history.reached.contains(outcome.getKey())
+        || live.root.queue().missingTurn() <= outcome.getOutcome();
+  }
+
+  /** Returns a later outcome of another thread that came before the handler's next entry. */
+  private Optional<RecordedEffect> missed(int after, String key) {
+    List<RecordedEffect> entries =
+        live.history.begunIn("").stream()
+            .filter(each -> each.getOrigin().getInsertedAt() == 0)
+            .toList();
+    int turn =
+        entries.stream()
+            .filter(each -> each.getOrigin().getSite() == 0 && each.getOrigin().getTurn() > after)
+            .filter(
+                each -> each.getKey().equals(key) || !live.history.reached.contains(each.getKey()))
+            .mapToInt(each -> each.getOrigin().getTurn())
+            .findFirst()
+            .orElse(0);
+    return entries.stream()
+        .filter(each -> each.getOrigin().getSite() != 0)
+        .filter(each -> after < each.getOutcome() && each.getOutcome() < turn)
+        .min(Comparator.comparingInt(RecordedEffect::getOutcome));
+  }
+
+  private static String describe(RecordedEffect missed) {
+    return "a timeout expired in a replay before the recorded '"
+        + missed.getKey()
+        + "'. Take a limiter's permit inside the step or effect, or resume the run when the limiter"
+        + " is free";
+  }
+}
