@@ -43,3 +43,31 @@ def test_the_answers_that_came_in_time_stay(app, how, nested):
     with app.worker():
         assert buy.call_sync() == 2
     assert paid == [2]
+
+
+def test_a_polling_loop_is_replayed(app):
+    passes = []
+
+    @app.task(backoff=0)
+    def poll(run: SyncRun):
+        passes.append(permit := threading.Semaphore(0))
+
+        def ask():
+            for _ in range(3):
+                permit.acquire()
+            return run.step("ask", lambda: "answer")
+
+        with futures.ThreadPoolExecutor(1) as pool:
+            job, done = pool.submit(ask), []
+            while not done:
+                with suppress(futures.TimeoutError):
+                    done += futures.as_completed([job], 0.1)
+                permit.release()
+        answer = run.effect("pay", lambda _: job.result())
+        if len(passes) == 1:
+            raise RetryAfter(0)
+        return answer
+
+    with app.worker():
+        assert poll.call_sync() == "answer"
+    assert len(passes) == 2

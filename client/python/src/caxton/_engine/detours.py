@@ -161,6 +161,10 @@ class Detours:
         self._live.scheduler.exchange.queue(item)
 
     def holds_thread(self, extensible: bool) -> bool:
+        entries, position = self._live.history.entries, self._scope.queue.position
+        last = entries.get(self._last_timeout)
+        if f"{_PREFIX}{position}-thread" in entries or (last and last.outcome == position):
+            return False  # It expired here before.
         own = not self._scope.owner and self._can_record()
         return own and self._live.divergence.holds_timeout(extensible)
 

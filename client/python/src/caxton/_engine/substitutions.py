@@ -62,7 +62,8 @@ class SubstitutionGuard:
 
     def twin(self, effect: Operation) -> str:
         """Returns a missing call from the same line of code."""
-        return next((e.key for e in self._update() if e.origin.site == effect.origin.site), "")
+        keys = (each.key for each in self._update() if each.origin.site == effect.origin.site)
+        return next((key for key in keys if _outer_words(key) & _outer_words(effect.key)), "")
 
     def after_threads(self, turn: float) -> list[Message]:
         """Returns a failed entry for each recorded call that the finished threads have left out.

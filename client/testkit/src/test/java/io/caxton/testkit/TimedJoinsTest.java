@@ -3,6 +3,7 @@ package io.caxton.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.caxton.client.durable.DurableRun;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -11,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -35,6 +37,34 @@ class TimedJoinsTest extends WorkflowTestBase {
             });
     assertThat(handle.result(PATIENCE)).isEqualTo("ann");
     assertThat(calls).containsExactly("ann");
+  }
+
+  @Test
+  void shouldAcceptAStepAddedAfterAJoinThatDidNotExpire() throws Exception {
+    var passes = new AtomicInteger();
+    ExecutorService pool = closing(Executors.newVirtualThreadPerTaskExecutor());
+    var handle =
+        start(
+            (run, input) -> {
+              boolean changed = passes.incrementAndGet() > 1;
+              for (String phase : List.of("one", "two")) {
+                pool.submit(
+                        () -> {
+                          run.step(phase, String.class, () -> note(phase));
+                          Thread.sleep(300);
+                          return phase;
+                        })
+                    .get(30, TimeUnit.SECONDS);
+                if (changed && phase.equals("one")) {
+                  run.step("added", String.class, () -> note("added"));
+                }
+              }
+              run.effect("pay", String.class, call -> note("pay"));
+              replayOnce(run);
+              return "done";
+            });
+    assertThat(handle.result(PATIENCE)).isEqualTo("done");
+    assertThat(calls).containsExactly("one", "two", "pay", "added");
   }
 
   private String buy(DurableRun run, String how, boolean busy) throws Exception {

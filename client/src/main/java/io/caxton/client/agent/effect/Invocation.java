@@ -127,7 +127,7 @@ final class Invocation {
     }
     synchronized (lock) {
       if (succeeded && !scheduler.ended.isDone()) {
-        timedJoins.check("").ifPresent(scheduler::fail);
+        timedJoins.check("", true).ifPresent(scheduler::fail);
       }
     }
     leaveSteps(succeeded);
@@ -329,9 +329,11 @@ final class Invocation {
       if (scope.queue().expected.isLate(key, scope.queue().position)) {
         replayAgain(scope, key);
       }
-      if (scope.isRoot() && Thread.currentThread().equals(root.main)) {
+      if (scope.isRoot()
+          && Thread.currentThread().equals(root.main)
+          && kind != EntryKind.ENTRY_KIND_VALUE) {
         timedJoins
-            .check(key)
+            .check(key, kind == EntryKind.ENTRY_KIND_EFFECT || kind == EntryKind.ENTRY_KIND_CHILD)
             .ifPresent(
                 error -> {
                   throw fail(error, scope);

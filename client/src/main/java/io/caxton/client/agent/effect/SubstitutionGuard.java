@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.WeakHashMap;
 
 /**
  * Notices a replay in which another thread wins a lock, and acts instead of the recorded one. A
@@ -44,7 +44,8 @@ final class SubstitutionGuard {
   private final Map<String, String> early = new HashMap<>();
 
   /** The threads, apart from the handler's own, that have created further ones. */
-  final Set<Thread> parents = ConcurrentHashMap.newKeySet();
+  final Set<Thread> parents =
+      Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
   private final Set<Thread> threads = new HashSet<>();
   private RecordedEffect lastJoin = RecordedEffect.getDefaultInstance();
@@ -156,7 +157,8 @@ final class SubstitutionGuard {
   private void checkJoin(Operation effect) {
     update();
     for (RecordedEffect recorded : unreached) {
-      if (recorded.getOrigin().getSite() == effect.origin.getSite()) {
+      if (recorded.getOrigin().getSite() == effect.origin.getSite()
+          && !Collections.disjoint(outerWords(effect.key), outerWords(recorded.getKey()))) {
         live.root
             .queue()
             .expected

@@ -7,6 +7,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 
 /**
@@ -28,6 +30,7 @@ final class TimedJoins {
   /** Where the last sample found the thread in a timed join. */
   private List<StackTraceElement> place = List.of();
 
+  private Object blocker;
   private long deliveredMillis = -Threads.FOREVER;
   private int position;
 
@@ -70,11 +73,20 @@ final class TimedJoins {
   }
 
   private void moveTo(List<StackTraceElement> next) {
-    boolean ended = !place.isEmpty() && !place.equals(next);
+    boolean ended = mayHaveExpired() && !place.equals(next);
     if (ended && expiredAt < 0 && Threads.millis() - deliveredMillis > REACTION_MILLIS) {
       expiredAt = position;
     }
     place = next;
+    blocker =
+        next.isEmpty()
+            ? null
+            : Optional.ofNullable(LockSupport.getBlocker(live.root.main)).orElse(blocker);
+  }
+
+  private boolean mayHaveExpired() {
+    return !place.isEmpty()
+        && !(blocker instanceof Future<?> future && future.isDone() && !future.isCancelled());
   }
 
   void delivered(int position) {
@@ -91,11 +103,12 @@ final class TimedJoins {
   }
 
   /** Returns what ends the attempt. The key is that of the thread's next operation, or empty. */
-  Optional<RuntimeException> check(String key) {
+  Optional<RuntimeException> check(String key, boolean acts) {
     if (live.history.lastThreadOutcome == 0) {
       return Optional.empty();
     }
-    boolean waited = !place.isEmpty();
+    // A further wait may have begun and expired since the last sample.
+    boolean waited = acts ? !place.isEmpty() : mayHaveExpired();
     moveTo(List.of());
     int expired = expiredAt;
     expiredAt = -1;
