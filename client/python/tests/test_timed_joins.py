@@ -1,6 +1,8 @@
 """A thread's timeout that expires at a limiter in a replay must not change a payment."""
 
+import random
 import threading
+import time
 from concurrent import futures
 from contextlib import suppress
 
@@ -71,3 +73,55 @@ def test_a_polling_loop_is_replayed(app):
     with app.worker():
         assert poll.call_sync() == "answer"
     assert len(passes) == 2
+
+
+@pytest.mark.parametrize("seed", range(3))
+def test_generated_timeouts_of_threads_keep_their_outcomes(app, seed):
+    """Each pass draws other delays, before and inside the steps."""
+    paid, passes = {}, []
+
+    @app.task(backoff=0)
+    def buy(run: SyncRun):
+        passes.append(chosen := {})
+
+        def quote(item):
+            draw = random.Random(f"{seed} {item} {len(passes)}")
+            time.sleep(draw.choice([0, 0.19, 0.4]))
+            run.step(f"quote-{item}", time.sleep, draw.choice([0, 0.19, 0.4]))
+            return "ann"
+
+        def purchase(item):
+            try:
+                payee = pool.submit(quote, item).result(0.2)
+            except futures.TimeoutError:
+                payee = run.step(f"fallback-{item}", lambda: "bob")
+            chosen[item] = payee
+            run.effect(f"pay-{item}", lambda _: paid.setdefault(item, payee))
+
+        with futures.ThreadPoolExecutor(12) as pool:
+            list(pool.map(purchase, range(6)))
+        if len(passes) < 3:
+            raise RetryAfter(0)
+
+    with app.worker():
+        buy.call_sync()
+    assert passes == [paid] * 3
+
+
+@pytest.mark.parametrize("nested", [False, True])
+def test_a_timeout_that_failed_the_attempt_gets_its_time_again(app, nested):
+    expired = threading.Event()
+
+    @app.task(backoff=0)
+    def ask(run: SyncRun):
+        def join():
+            try:
+                return pool.submit(run.step, "ask", expired.wait).result(0.3)
+            finally:
+                expired.set()
+
+        with futures.ThreadPoolExecutor(2) as pool:
+            return pool.submit(join).result() if nested else join()
+
+    with app.worker():
+        assert ask.call_sync()

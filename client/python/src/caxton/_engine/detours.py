@@ -13,9 +13,11 @@ from caxton._engine.history import VOID
 from caxton._engine.invocation import Invocation
 from caxton._engine.operations import start_local, start_remote
 from caxton._engine.pauses import admit
-from caxton._engine.places import Detour
+from caxton._engine.places import Detour, Expiry
 from caxton._engine.results import write
 from caxton._engine.scope import Operation, Scope, Waiter
+from caxton._engine.thread_hooks import has_branches
+from caxton._engine.thread_timeouts import BranchTimeout, extend, keys_here
 from caxton._engine.ticks import Ticks
 from caxton._log import log, unwrap
 from caxton._protocol import pb
@@ -60,6 +62,10 @@ class Detours:
             self._replayed[detour.name] = detour
 
     def began(self, key: str) -> None:
+        if has_branches.get() and self._scope.queue.is_replay:
+            # The thread has got beyond any timeout that came too late to matter.
+            for passed in filter(self._live.history.entries.get, keys_here(_PREFIX)):
+                self._scope.queue.skip(passed)
         around = places.reach(key)
         for detour in around:
             detour.guarded.append(key)
@@ -160,15 +166,38 @@ class Detours:
         item = pb.RunItem(key=key + VOID, origin=origin, step={"value": True})
         self._live.scheduler.exchange.queue(item)
 
-    def holds_thread(self, extensible: bool) -> bool:
+    def branch_expired(self, expiry: Expiry) -> bool:
+        """Returns whether the wait has got its result after all."""
+        if not self._can_record() or not (timeout := BranchTimeout(self._live, _PREFIX)).key:
+            return False
+        rest = 0 if timeout.recorded else expiry.seconds
+        if expiry.extensible and extend(expiry.wait, timeout.is_early, rest):
+            return True
+        if timeout.is_overtaken(expiry.wait):
+            return True
+        if timeout.recorded or not self._is_full():
+            self._recorded += 1
+            operation = timeout.expire(expiry.condition, expiry.seconds)
+            with self._live.lock:
+                self._deadlines[operation] = ""
+        return False
+
+    def thread_expired(self, expiry: Expiry) -> bool:
+        """The same for the handler's own thread, which may poll for long."""
+        if extend(expiry.wait, lambda: self._holds(expiry.extensible), min(expiry.seconds, 1)):
+            return True
+        self._thread_timed_out(expiry.seconds)
+        return False
+
+    def _holds(self, extensible: bool) -> bool:
         entries, position = self._live.history.entries, self._scope.queue.position
         last = entries.get(self._last_timeout)
         if f"{_PREFIX}{position}-thread" in entries or (last and last.outcome == position):
             return False  # It expired here before.
-        own = not self._scope.owner and self._can_record()
+        own = not self._scope.owner and self._scope.activity.is_reader() and self._can_record()
         return own and self._live.divergence.holds_timeout(extensible)
 
-    def thread_timed_out(self, seconds: float) -> None:
+    def _thread_timed_out(self, seconds: float) -> None:
         """Makes a replay hold back the next outcome until this wait has expired again."""
         live, scope = self._live, self._scope
         with live.lock:
@@ -190,6 +219,7 @@ class Detours:
             except HandlerExit:
                 return
             operation.ready, operation.origin.lag_millis = True, int(1000 * seconds)
+            self._deadlines[operation] = ""
             start_remote(live, operation, None if known else pb.RunItem(step={"value": True}))
             live.scheduler.advance(scope)
 

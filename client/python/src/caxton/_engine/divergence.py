@@ -20,13 +20,6 @@ _REPLAYS_MAX = 3
 _replayed_again: deque[str] = deque(maxlen=10_000)
 
 
-def _timed_out(key: str) -> FinalFailure:
-    return FinalFailure(
-        f"a timeout expired in a replay before the recorded '{key}'. Take a limiter's permit "
-        "inside the step or effect, or resume the run when the limiter is free"
-    )
-
-
 class DivergenceGuard:
     def __init__(self, scheduler: Scheduler, task_id: str) -> None:
         self._scheduler, self._task_id = scheduler, task_id
@@ -67,7 +60,7 @@ class DivergenceGuard:
             if not missing or not own or own.origin.turn <= queue.position + 1:
                 return False
             if not extensible:
-                self._reject(_timed_out(missing.key))
+                self.reject_timeout(missing.key)
             self.extended = True
             return queue.holds_deadline(missing)
 
@@ -79,7 +72,15 @@ class DivergenceGuard:
             if own and (missing := queue.missing()):
                 is_early = missing.origin.site and 0 < missing.outcome < own.origin.turn
                 if is_early or key not in self._history.entries:
-                    self._reject(_timed_out(missing.key))
+                    self.reject_timeout(missing.key)
+
+    def reject_timeout(self, key: str) -> None:
+        self._reject(
+            FinalFailure(
+                f"a timeout expired in a replay before the recorded '{key}'. Take a limiter's "
+                "permit inside the step or effect, or resume the run when the limiter is free"
+            )
+        )
 
     def _reject(self, failure: FinalFailure) -> None:
         self.replay_again(self._root, str(failure))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import threading
 import zlib
 from collections.abc import Callable
 from contextvars import ContextVar
@@ -32,6 +33,17 @@ class Detour:
     ended: bool = False
 
 
+class Expiry(NamedTuple):
+    """A thread's wait whose time is up."""
+
+    condition: threading.Condition
+    seconds: float
+    # Continues it for so many seconds, and returns whether it has got its result.
+    wait: Callable[[float], bool]
+    # Otherwise its caller checks the deadline itself.
+    extensible: bool
+
+
 class Place(NamedTuple):
     """A branch's last operation, and what the branch has started since."""
 
@@ -56,6 +68,20 @@ def fork() -> Place:
     here = place.get()
     place.set(Place(_digest(f"{here.after} {here.tasks}"), enclosing=here.enclosing))
     return here._replace(tasks=here.tasks + 1)
+
+
+def fork_thread() -> Place:
+    """Returns the place of a new thread or job."""
+    if place.get() is START:
+        place.set(getattr(threading.current_thread(), "_caxton_place", START))
+    parent, own = fork(), place.get()
+    place.set(parent)
+    return own
+
+
+def name() -> str:
+    here = place.get()
+    return _digest(f"{here.after} thread {here.tasks}")
 
 
 def locate(detour: Detour) -> None:

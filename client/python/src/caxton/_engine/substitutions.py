@@ -61,8 +61,10 @@ class SubstitutionGuard:
         return ""
 
     def twin(self, effect: Operation) -> str:
-        """Returns a missing call from the same line of code."""
+        """Returns a missing call from the same line of code, unless it is another item's."""
         keys = (each.key for each in self._update() if each.origin.site == effect.origin.site)
+        number = re.findall(r"\d+", effect.key)
+        keys = (key for key in keys if re.findall(r"\d+", key) == number)
         return next((key for key in keys if _outer_words(key) & _outer_words(effect.key)), "")
 
     def after_threads(self, turn: float) -> list[Message]:

@@ -3,6 +3,7 @@
 They inherit no context. Outside a handler's context, the wrappers only pass the call on.
 """
 
+import asyncio
 import sys
 import threading
 from collections.abc import Callable
@@ -14,10 +15,9 @@ from typing import Any, cast
 from caxton._engine.blocked import ThreadWatch
 from caxton._engine.call_sites import branch_site, call_site
 from caxton._engine.loop_hooks import current_activity
+from caxton._engine.places import START, Expiry, fork_thread, place
 from caxton._engine.wake_order import ConditionWait
 from caxton._runtime import Promise
-
-_HOLD_SECONDS = 0.1
 
 # Whether the calling job or thread has started further ones.
 has_branches: ContextVar[bool] = ContextVar("caxton_has_branches", default=False)
@@ -47,11 +47,13 @@ def watch_threads() -> None:
             return plain_submit(pool, function, *args, **options)
 
         site = call_site()
+        own = START if activity.in_call or asyncio._get_running_loop() else fork_thread()
         has_branches.set(has_branches.get() or not activity.in_call)
 
         def run() -> Any:
             token, outer = _submitter.set(context), branch_site.set(site)
             has_branches.set(False)
+            place.set(own)
             try:
                 return function(*args, **options)
             finally:
@@ -92,10 +94,18 @@ def watch_threads() -> None:
         context = None if pooled else _context()
         if context and (activity := context.get(current_activity)) and not activity.closed:
             thread._caxton_starter = context
-            has_branches.set(has_branches.get() or not (activity.in_call or thread.daemon))
+            if not (activity.in_call or thread.daemon):
+                has_branches.set(True)
+                thread._caxton_place = fork_thread()
             activity.started.append(thread)
         plain_start(thread)
 
+    _watch_waits()
+    ThreadPoolExecutor.submit = submit  # type: ignore[method-assign]
+    threading.Thread.start = start  # type: ignore[method-assign, assignment]
+
+
+def _watch_waits() -> None:
     plain_wait = threading.Condition.wait
 
     def wait_in_order(condition: threading.Condition, timeout: float | None) -> bool:
@@ -121,21 +131,36 @@ def watch_threads() -> None:
         """Futures, events, queues and semaphores all wait here."""
         if wait_in_order(condition, timeout):
             return True
-        activity = current_activity.get()
-        if timeout and activity and not activity.in_call and (detours := activity.detours):
-            # That function checks its deadline itself.
-            caller = sys._getframe(1).f_back
-            extensible, held = not caller or caller.f_code.co_name != "as_completed", False
-            while activity.is_reader() and detours.holds_thread(extensible):
-                held = True
-                if wait_in_order(condition, _HOLD_SECONDS):
-                    return True
-            # The thread that got the last outcome has yet to pass it on.
-            if held and wait_in_order(condition, min(max(timeout, _HOLD_SECONDS), 1)):
-                return True
-            detours.thread_timed_out(max(timeout, 0))
+        context = _context() if timeout else None
+        activity = context.get(current_activity) if context else None
+        if not timeout or not activity or activity.in_call or not (detours := activity.detours):
+            return False
+        frame = sys._getframe(1)
+        owner = frame.f_locals.get("self")
+        is_event = isinstance(owner, threading.Event)
+        caller = (is_event and frame.f_back) or frame
+
+        def longer(seconds: float) -> bool:
+            # A notification is lost if it arrives just as a wait expires.
+            done = (
+                owner.is_set()
+                if isinstance(owner, threading.Event)
+                else isinstance(owner, Future) and owner.done()
+            )
+            return done or wait_in_order(condition, seconds)
+
+        expiry = Expiry(condition, max(timeout, 0), longer, caller.f_code.co_name != "as_completed")
+        if current_activity.get():
+            return detours.thread_expired(expiry)
+        # Other waits may be those of a limiter, which differ from pass to pass.
+        joins = has_branches.get() and caller.f_globals.get("__name__") == Future.__module__
+        if not joins or not activity.is_reader():
+            return False
+        if detours.branch_expired(expiry):
+            return True
+        if isinstance(owner, Future) and not owner.done() and not hasattr(owner, "_caxton_expired"):
+            # Waiting for one future after another is no polling, so each gets a place.
+            cast(Any, owner)._caxton_expired = fork_thread()
         return False
 
     threading.Condition.wait = wait  # type: ignore[method-assign, assignment]
-    ThreadPoolExecutor.submit = submit  # type: ignore[method-assign]
-    threading.Thread.start = start  # type: ignore[method-assign, assignment]

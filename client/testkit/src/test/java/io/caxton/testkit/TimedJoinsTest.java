@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("long")
 class TimedJoinsTest extends WorkflowTestBase {
   @ParameterizedTest
-  @ValueSource(strings = {"cancel", "fixed key", "return", "close", "nested"})
+  @ValueSource(strings = {"cancel", "fixed key", "return", "close", "nested", "nested fixed key"})
   void shouldKeepTheAnswerThatCameInTime(String how) throws Exception {
     var passes = new AtomicInteger();
     ExecutorService outer = closing(Executors.newVirtualThreadPerTaskExecutor());
@@ -29,7 +29,7 @@ class TimedJoinsTest extends WorkflowTestBase {
             (run, input) -> {
               boolean busy = passes.incrementAndGet() == 2;
               String payee =
-                  how.equals("nested")
+                  how.startsWith("nested")
                       ? outer.submit(() -> buy(run, how, busy)).get()
                       : buy(run, how, busy);
               replayOnce(run);
@@ -71,7 +71,7 @@ class TimedJoinsTest extends WorkflowTestBase {
     String payee = quote(run, !how.equals("close"), busy);
     if (!how.equals("return") || payee.equals("ann")) {
       run.effect(
-          how.equals("fixed key") ? "pay" : "pay-" + payee, String.class, call -> note(payee));
+          how.endsWith("fixed key") ? "pay" : "pay-" + payee, String.class, call -> note(payee));
     }
     return payee;
   }

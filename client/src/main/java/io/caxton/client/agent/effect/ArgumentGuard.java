@@ -39,7 +39,15 @@ final class ArgumentGuard {
   void note(Operation operation, EffectCall<?> call) {
     synchronized (live.lock) {
       if (differs(operation, CapturedValues.digest(operation.key, call))) {
-        operation.scope.queue().pace.doubt(operation);
+        DeliveryQueue queue = operation.scope.queue();
+        queue.pace.doubt(operation);
+        if (live.timedJoins.hasJoined() && queue.isOutOfTurn(operation)) {
+          String problem =
+              name(operation)
+                  + " got other values after a timeout ended differently in a replay. Let run.sleep"
+                  + " decide it";
+          queue.expected.passed.reject(operation.scope, new FinalFailure(problem));
+        }
         check(operation);
       }
     }

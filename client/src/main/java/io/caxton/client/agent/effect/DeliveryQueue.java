@@ -170,6 +170,12 @@ final class DeliveryQueue {
     addedWaits.remove(operation);
   }
 
+  /** Whether a recorded operation has begun after other outcomes than before. */
+  boolean isOutOfTurn(Operation operation) {
+    int turn = history.entries.get(operation.key).getOrigin().getTurn();
+    return turn > 0 && turn != position + 1;
+  }
+
   int missingTurn() {
     return expected.missing() == null
         ? Integer.MAX_VALUE

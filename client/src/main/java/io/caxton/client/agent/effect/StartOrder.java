@@ -1,5 +1,7 @@
 package io.caxton.client.agent.effect;
 
+import com.google.common.util.concurrent.Uninterruptibles;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
@@ -9,13 +11,13 @@ import java.util.concurrent.locks.LockSupport;
 final class StartOrder {
   private static final long HEAD_START_MILLIS = 8;
   private static final long POLL_NANOS = 100_000;
+  private static final Duration QUEUED_MAX = Duration.ofSeconds(2);
 
   /** Limits the cost of a large fan-out. */
   private static final int THREADS_MAX = 32;
 
   private final Invocation live;
   private AtomicBoolean previousUnseen = new AtomicBoolean();
-  private long untilMillis;
   private int threads;
 
   StartOrder(Invocation live) {
@@ -24,12 +26,16 @@ final class StartOrder {
 
   /** The handler's own thread is creating one, which clears the flag at its first operation. */
   void before(AtomicBoolean unseen) {
-    if (isPreviousStarting() && threads++ < THREADS_MAX) {
+    if (previousUnseen.get() && threads++ < THREADS_MAX) {
       // The scheduler must not take this pause for the end of the handler's reaction.
       synchronized (live.lock) {
         live.root.activity.waking++;
       }
-      while (isPreviousStarting()) {
+      // Virtual threads are dequeued in order, so the time in a busy scheduler's queue is excluded.
+      Thread follower = Thread.ofVirtual().inheritInheritableThreadLocals(false).start(() -> {});
+      Uninterruptibles.joinUninterruptibly(follower, QUEUED_MAX);
+      long untilMillis = Threads.millis() + HEAD_START_MILLIS * Math.min(4, 1 + live.replays());
+      while (previousUnseen.get() && Threads.millis() < untilMillis) {
         LockSupport.parkNanos(POLL_NANOS);
       }
       synchronized (live.lock) {
@@ -37,10 +43,5 @@ final class StartOrder {
       }
     }
     previousUnseen = unseen;
-    untilMillis = Threads.millis() + HEAD_START_MILLIS * Math.min(4, 1 + live.replays());
-  }
-
-  private boolean isPreviousStarting() {
-    return previousUnseen.get() && Threads.millis() < untilMillis;
   }
 }

@@ -158,6 +158,7 @@ final class SubstitutionGuard {
     update();
     for (RecordedEffect recorded : unreached) {
       if (recorded.getOrigin().getSite() == effect.origin.getSite()
+          && digits(recorded.getKey()).equals(digits(effect.key))
           && !Collections.disjoint(outerWords(effect.key), outerWords(recorded.getKey()))) {
         live.root
             .queue()
@@ -199,6 +200,11 @@ final class SubstitutionGuard {
       reports.forEach(this::report);
     }
     live.scheduler.fail(again.orElseGet(() -> new FinalFailure(problem)));
+  }
+
+  /** These tell the items of a batch apart. */
+  private static String digits(String key) {
+    return key.replaceAll("\\D", "");
   }
 
   private void report(String key, String problem) {

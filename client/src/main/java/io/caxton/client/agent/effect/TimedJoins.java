@@ -1,10 +1,12 @@
 package io.caxton.client.agent.effect;
 
+import com.google.common.cache.CacheBuilder;
 import io.caxton.client.agent.FinalFailure;
 import io.caxton.v1.RecordedEffect;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
@@ -23,6 +25,10 @@ final class TimedJoins {
   private static final long REACTION_MILLIS = 100;
 
   private static final Pattern JDK = Pattern.compile("(java|jdk)\\..*");
+
+  /** The runs in which another thread was seen in a timed join. A fast replay may show none. */
+  private static final Map<String, Boolean> NESTED =
+      CacheBuilder.newBuilder().maximumSize(10_000).<String, Boolean>build().asMap();
 
   private final Invocation live;
   private final Set<String> names = new HashSet<>();
@@ -49,6 +55,7 @@ final class TimedJoins {
         () -> {
           synchronized (live.lock) {
             if (!live.root.closed && (!live.loaded || position < live.history.lastThreadOutcome)) {
+              sampleParents();
               moveTo(sample());
               watch();
             }
@@ -56,12 +63,30 @@ final class TimedJoins {
         });
   }
 
+  private void sampleParents() {
+    if (!NESTED.containsKey(live.localId())
+        && List.copyOf(live.substitutions.parents).stream()
+            .anyMatch(each -> !placeOf(each).isEmpty())) {
+      NESTED.put(live.localId(), true);
+    }
+  }
+
+  /** Whether the calling thread, which is not the handler's own, may have had a timeout. */
+  boolean hasJoined() {
+    return NESTED.containsKey(live.localId())
+        && live.substitutions.parents.contains(Thread.currentThread());
+  }
+
   private List<StackTraceElement> sample() {
     Thread main = live.root.main;
-    if (!Activity.isInTimedJoin(main) || (live.loaded && !live.root.activity.isOutside(main))) {
+    return live.loaded && !live.root.activity.isOutside(main) ? List.of() : placeOf(main);
+  }
+
+  private static List<StackTraceElement> placeOf(Thread thread) {
+    if (!Activity.isInTimedJoin(thread)) {
       return List.of();
     }
-    List<StackTraceElement> stack = List.of(main.getStackTrace());
+    List<StackTraceElement> stack = List.of(thread.getStackTrace());
     boolean own =
         stack.stream()
             .map(StackTraceElement::getClassName)
