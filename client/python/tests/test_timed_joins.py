@@ -125,3 +125,35 @@ def test_a_timeout_that_failed_the_attempt_gets_its_time_again(app, nested):
 
     with app.worker():
         assert ask.call_sync()
+
+
+@pytest.mark.parametrize("nested", [False, True])
+def test_a_withdrawn_timeout_does_not_expire_in_a_later_replay(app, nested):
+    paid, passes = [], []
+
+    @app.task(backoff=0)
+    def buy(run: SyncRun):
+        passes.append(run.attempt)
+
+        def ask():
+            time.sleep(0 if len(passes) == 2 else 0.5)
+            return run.step("ask", lambda: "ann")
+
+        def join():
+            return pool.submit(ask).result(30 if len(passes) == 2 else 0.1)
+
+        with futures.ThreadPoolExecutor(2) as pool:
+            job = pool.submit(join).result if nested else join
+            if len(passes) == 1:
+                job()
+            try:
+                payee = job()
+            except futures.TimeoutError:
+                payee = "bob"
+        run.effect(f"pay-{payee}", lambda _: paid.append(payee))
+        if len(passes) == 2:
+            raise RetryAfter(0)
+
+    with app.worker():
+        buy.call_sync()
+    assert paid == ["ann"]

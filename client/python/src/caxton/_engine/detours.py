@@ -3,6 +3,7 @@
 import asyncio
 import itertools
 import json
+import threading
 from collections.abc import Callable
 from contextvars import Context, copy_context
 from functools import cached_property
@@ -50,6 +51,8 @@ class Detours:
         # The expired ones, each with the key of an operation that was in progress.
         self._deadlines: dict[Operation, str] = {}
         self._replayed: dict[str, Detour] = {}
+        # By thread, the entry that was missing at a timeout which could not be extended.
+        self._missed: dict[int, str] = {}
 
     def start(self, detour: Detour) -> None:
         places.locate(detour)
@@ -63,9 +66,7 @@ class Detours:
 
     def began(self, key: str) -> None:
         if has_branches.get() and self._scope.queue.is_replay:
-            # The thread has got beyond any timeout that came too late to matter.
-            for passed in filter(self._live.history.entries.get, keys_here(_PREFIX)):
-                self._scope.queue.skip(passed)
+            self._branch_continued(key)
         around = places.reach(key)
         for detour in around:
             detour.guarded.append(key)
@@ -80,6 +81,17 @@ class Detours:
         if key not in live.history.entries and queue.missing() and not queue.reordered:
             acts = live.scheduler.operations[key].kind == pb.ENTRY_KIND_EFFECT
             queue.reordered = acts and any(map(self._was_bypassed, self._records))
+
+    def _branch_continued(self, key: str) -> None:
+        entries, queue = self._live.history.entries, self._scope.queue
+        turn = entries[key].origin.turn if key in entries else 0
+        missed = self._missed.pop(threading.get_ident(), "")
+        if missed and queue.missing() and not 0 < turn <= queue.position + 1:
+            self._live.divergence.reject_timeout(missed)
+        # The thread has got beyond any timeout that came too late to matter.
+        for timer in keys_here(_PREFIX):
+            if timer in entries and entries[timer].outcome < turn:
+                queue.skip(timer)
 
     def _was_bypassed(self, key: str) -> bool:
         """Whether the code has met a deadline that once expired."""
@@ -170,6 +182,12 @@ class Detours:
         """Returns whether the wait has got its result after all."""
         if not self._can_record() or not (timeout := BranchTimeout(self._live, _PREFIX)).key:
             return False
+        with self._live.lock:
+            missing = self._scope.queue.missing()
+            if missing and not (expiry.extensible or timeout.recorded):
+                self._live.divergence.doubt_timeout(missing.key)
+                self._missed[threading.get_ident()] = missing.key
+                return False
         rest = 0 if timeout.recorded else expiry.seconds
         if expiry.extensible and extend(expiry.wait, timeout.is_early, rest):
             return True
@@ -192,16 +210,21 @@ class Detours:
     def _holds(self, extensible: bool) -> bool:
         entries, position = self._live.history.entries, self._scope.queue.position
         last = entries.get(self._last_timeout)
-        if f"{_PREFIX}{position}-thread" in entries or (last and last.outcome == position):
+        if self._thread_key() in entries or (last and last.outcome == position):
             return False  # It expired here before.
         own = not self._scope.owner and self._scope.activity.is_reader() and self._can_record()
         return own and self._live.divergence.holds_timeout(extensible)
+
+    def _thread_key(self) -> str:
+        stem = f"{_PREFIX}{self._scope.queue.position}-thread"
+        keys = (f"{stem}{number or ''}" for number in itertools.count())
+        return next(key for key in keys if key + VOID not in self._live.history.entries)
 
     def _thread_timed_out(self, seconds: float) -> None:
         """Makes a replay hold back the next outcome until this wait has expired again."""
         live, scope = self._live, self._scope
         with live.lock:
-            key = f"{_PREFIX}{scope.queue.position}-thread"
+            key = self._thread_key()
             known = key in live.history.entries
             contested = scope.queue.open or (
                 not scope.owner and scope.activity.has_unfinished_threads()

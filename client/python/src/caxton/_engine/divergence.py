@@ -60,9 +60,9 @@ class DivergenceGuard:
             if not missing or not own or own.origin.turn <= queue.position + 1:
                 return False
             if not extensible:
-                self.reject_timeout(missing.key)
+                self.doubt_timeout(missing.key)
             self.extended = True
-            return queue.holds_deadline(missing)
+            return extensible and queue.holds_deadline(missing)
 
     def check_extension(self, key: str) -> None:
         """The key is that of the thread's next operation, or empty if the handler has returned."""
@@ -73,6 +73,10 @@ class DivergenceGuard:
                 is_early = missing.origin.site and 0 < missing.outcome < own.origin.turn
                 if is_early or key not in self._history.entries:
                     self.reject_timeout(missing.key)
+
+    def doubt_timeout(self, key: str) -> None:
+        """If this returns, the thread's next operation shows whether it was only polling."""
+        self.replay_again(self._root, f"'{key}' was not reached in time")
 
     def reject_timeout(self, key: str) -> None:
         self._reject(

@@ -53,6 +53,8 @@ class Place(NamedTuple):
     sleeps: int = 0
     deadlines: int = 0
     enclosing: tuple[Detour, ...] = ()
+    # The number of each job that led to this thread, and of its own next one.
+    thread: tuple[int, ...] = (0,)
 
 
 START = Place()
@@ -72,16 +74,17 @@ def fork() -> Place:
 
 def fork_thread() -> Place:
     """Returns the place of a new thread or job."""
-    if place.get() is START:
-        place.set(getattr(threading.current_thread(), "_caxton_place", START))
-    parent, own = fork(), place.get()
-    place.set(parent)
-    return own
-
-
-def name() -> str:
     here = place.get()
-    return _digest(f"{here.after} thread {here.tasks}")
+    path = here.thread
+    if path == START.thread:
+        path = getattr(threading.current_thread(), "_caxton_place", START).thread
+    place.set(here._replace(thread=(*path[:-1], path[-1] + 1)))
+    return Place(thread=(*path, 0))
+
+
+def thread_name() -> str:
+    """This does not change if new code adds or removes an operation."""
+    return _digest(f"thread {place.get().thread}")
 
 
 def locate(detour: Detour) -> None:
@@ -97,7 +100,8 @@ def locate(detour: Detour) -> None:
 
 def reach(key: str) -> tuple[Detour, ...]:
     """Moves past an operation, and returns the deadlines around it."""
-    place.set(Place(key, enclosing=(around := _pending(place.get()))))
+    around = _pending(here := place.get())
+    place.set(Place(key, enclosing=around, thread=here.thread))
     return around
 
 

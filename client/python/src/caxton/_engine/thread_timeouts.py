@@ -29,7 +29,7 @@ def extend(wait: Callable[[float], bool], holds: Callable[[], bool], seconds: fl
 
 
 def keys_here(prefix: str) -> list[str]:
-    name = places.name()
+    name = places.thread_name()
     return [f"{prefix}{name}-{number}" for number in range(_IN_A_ROW_MAX)]
 
 

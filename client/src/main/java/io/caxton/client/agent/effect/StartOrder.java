@@ -11,7 +11,7 @@ import java.util.concurrent.locks.LockSupport;
 final class StartOrder {
   private static final long HEAD_START_MILLIS = 8;
   private static final long POLL_NANOS = 100_000;
-  private static final Duration QUEUED_MAX = Duration.ofSeconds(2);
+  private static final long QUEUED_MILLIS_MAX = 5_000;
 
   /** Limits the cost of a large fan-out. */
   private static final int THREADS_MAX = 32;
@@ -19,6 +19,7 @@ final class StartOrder {
   private final Invocation live;
   private AtomicBoolean previousUnseen = new AtomicBoolean();
   private int threads;
+  private long queuedMillis;
 
   StartOrder(Invocation live) {
     this.live = live;
@@ -33,7 +34,10 @@ final class StartOrder {
       }
       // Virtual threads are dequeued in order, so the time in a busy scheduler's queue is excluded.
       Thread follower = Thread.ofVirtual().inheritInheritableThreadLocals(false).start(() -> {});
-      Uninterruptibles.joinUninterruptibly(follower, QUEUED_MAX);
+      long begun = Threads.millis();
+      Uninterruptibles.joinUninterruptibly(
+          follower, Duration.ofMillis(Math.max(1, QUEUED_MILLIS_MAX - queuedMillis)));
+      queuedMillis += Threads.millis() - begun;
       long untilMillis = Threads.millis() + HEAD_START_MILLIS * Math.min(4, 1 + live.replays());
       while (previousUnseen.get() && Threads.millis() < untilMillis) {
         LockSupport.parkNanos(POLL_NANOS);
