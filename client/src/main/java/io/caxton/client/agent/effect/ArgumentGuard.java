@@ -10,6 +10,7 @@ import io.caxton.v1.RecordedEffect;
 import java.lang.System.Logger.Level;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -40,14 +41,9 @@ final class ArgumentGuard {
     synchronized (live.lock) {
       if (differs(operation, CapturedValues.digest(operation.key, call))) {
         DeliveryQueue queue = operation.scope.queue();
+        Optional<FinalFailure> timed = TimerChoices.suspect(operation);
         queue.pace.doubt(operation);
-        if (live.timedJoins.hasJoined() && queue.isOutOfTurn(operation)) {
-          String problem =
-              name(operation)
-                  + " got other values after a timeout ended differently in a replay. Let run.sleep"
-                  + " decide it";
-          queue.expected.passed.reject(operation.scope, new FinalFailure(problem));
-        }
+        timed.ifPresent(failure -> queue.expected.passed.reject(operation.scope, failure));
         check(operation);
       }
     }

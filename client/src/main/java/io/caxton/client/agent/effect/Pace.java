@@ -76,7 +76,9 @@ final class Pace {
 
   boolean isEarly(Operation next) {
     long took = next.outcome.getEndedWallMillis() - next.outcome.getBegunWallMillis();
+    // A call of this pass has no recorded beginning.
     if (next.hasCode()
+        && next.outcome.getBegunWallMillis() > 0
         && Threads.millis() < Math.min(originalSpeedEndMillis, next.begunMillis + took)) {
       return true;
     }
