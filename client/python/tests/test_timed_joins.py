@@ -8,7 +8,8 @@ from contextlib import suppress
 
 import pytest
 
-from caxton import RetryAfter, SyncRun
+from caxton import RetryAfter, RunFailed, SyncRun
+from caxton._engine import divergence, order
 
 
 @pytest.mark.parametrize("nested", [False, True])
@@ -157,3 +158,36 @@ def test_a_withdrawn_timeout_does_not_expire_in_a_later_replay(app, nested):
     with app.worker():
         buy.call_sync()
     assert paid == ["ann"]
+
+
+def test_a_thread_that_arrives_after_its_recorded_timeout_is_rejected(app, monkeypatch):
+    monkeypatch.setattr(order, "_PATIENCE_SECONDS", 0.2)
+    monkeypatch.setattr(divergence, "_REPLAYS_MAX", 0)
+    passes, paid = [], threading.Event()
+
+    @app.task(backoff=0)
+    def buy(run: SyncRun):
+        passes.append(permit := threading.Event())
+
+        def purchase():
+            if len(passes) > 1:
+                permit.wait()
+            try:
+                payee = pool.submit(run.step, "ask", lambda: paid.wait() and "ann").result(0.3)
+            except futures.TimeoutError:
+                payee = "bob"
+            run.effect("pay", lambda _, name: name, payee)
+            paid.set()
+            return payee
+
+        with futures.ThreadPoolExecutor(2) as pool:
+            job = pool.submit(purchase)
+            run.step("other", paid.wait)
+            permit.set()
+            futures.wait([job])
+        if len(passes) == 1:
+            raise RetryAfter(0)
+        return job.result()
+
+    with app.worker(), pytest.raises(RunFailed, match="'pay' without its recorded timeout"):
+        buy.call_sync()

@@ -176,7 +176,7 @@ export class Effect {
     }
     if (asksForLater(cause)) await this.#tries.postpone(live, operation, cause);
     else if (cause && this.#unknowns >= this.#triesMax) {
-      const text = `the outcome of '${this.#key}' is unknown: ${describe(cause)}`;
+      const text = `the outcome of '${this.#key}' is unknown: ${describe(cause)}. For a definite rejection, throw FinalFailure`;
       const later = this.#retryAfter
         ? new RetryAfter(this.#retryAfter, text)
         : new EffectUnknown(text, { cause });

@@ -3,7 +3,6 @@
 import asyncio
 import itertools
 import json
-import threading
 from collections.abc import Callable
 from contextvars import Context, copy_context
 from functools import cached_property
@@ -50,9 +49,9 @@ class Detours:
         self._live, self._scope = live, scope
         # The expired ones, each with the key of an operation that was in progress.
         self._deadlines: dict[Operation, str] = {}
+        # The expired waits of threads.
+        self._joins: list[Operation] = []
         self._replayed: dict[str, Detour] = {}
-        # By thread, the entry that was missing at a timeout which could not be extended.
-        self._missed: dict[int, str] = {}
 
     def start(self, detour: Detour) -> None:
         places.locate(detour)
@@ -85,12 +84,11 @@ class Detours:
     def _branch_continued(self, key: str) -> None:
         entries, queue = self._live.history.entries, self._scope.queue
         turn = entries[key].origin.turn if key in entries else 0
-        missed = self._missed.pop(threading.get_ident(), "")
-        if missed and queue.missing() and not 0 < turn <= queue.position + 1:
-            self._live.divergence.reject_timeout(missed)
         # The thread has got beyond any timeout that came too late to matter.
-        for timer in keys_here(_PREFIX):
-            if timer in entries and entries[timer].outcome < turn:
+        for timer in itertools.takewhile(entries.get, keys_here(_PREFIX)):
+            if entries[timer].outcome < turn and not queue.has_begun(timer):
+                if entries[timer].outcome < queue.position and timer + VOID not in entries:
+                    self._live.divergence.check_lost_timeout(key)
                 queue.skip(timer)
 
     def _was_bypassed(self, key: str) -> bool:
@@ -138,14 +136,20 @@ class Detours:
                 own = self._begun()
                 for key in scope.ticks.since(max((each.origin.turn for each in own), default=0)):
                     self._withdraw(key)
-        seen = [each for each in self._deadlines if each.delivered]
-        if not seen or not self._can_record():
+        if not self._can_record():
             return
         first = unwrap(error)
         causes = (first, first.__cause__ or first.__context__)
         timed_out = any(isinstance(each, TimeoutError | asyncio.TimeoutError) for each in causes)
         timed_out = timed_out and not isinstance(first, RetryAfter | OperationFailed)
         with live.lock:
+            for join in list(self._joins) if timed_out else ():
+                if join.delivered:
+                    self._deadlines[join] = ""
+                else:
+                    self._withdraw(join.key)
+            if not (seen := [each for each in self._deadlines if each.delivered]):
+                return
             entries = live.history.entries
             last = max(entries[each.key].outcome for each in seen)
             begun = self._begun()
@@ -182,12 +186,6 @@ class Detours:
         """Returns whether the wait has got its result after all."""
         if not self._can_record() or not (timeout := BranchTimeout(self._live, _PREFIX)).key:
             return False
-        with self._live.lock:
-            missing = self._scope.queue.missing()
-            if missing and not (expiry.extensible or timeout.recorded):
-                self._live.divergence.doubt_timeout(missing.key)
-                self._missed[threading.get_ident()] = missing.key
-                return False
         rest = 0 if timeout.recorded else expiry.seconds
         if expiry.extensible and extend(expiry.wait, timeout.is_early, rest):
             return True
@@ -196,8 +194,7 @@ class Detours:
         if timeout.recorded or not self._is_full():
             self._recorded += 1
             operation = timeout.expire(expiry.condition, expiry.seconds)
-            with self._live.lock:
-                self._deadlines[operation] = ""
+            self._joins.append(operation)
         return False
 
     def thread_expired(self, expiry: Expiry) -> bool:
@@ -242,7 +239,7 @@ class Detours:
             except HandlerExit:
                 return
             operation.ready, operation.origin.lag_millis = True, int(1000 * seconds)
-            self._deadlines[operation] = ""
+            self._joins.append(operation)
             start_remote(live, operation, None if known else pb.RunItem(step={"value": True}))
             live.scheduler.advance(scope)
 

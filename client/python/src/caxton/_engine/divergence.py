@@ -16,6 +16,7 @@ from caxton.errors import FinalFailure, RetryAfter
 
 ACTING_KINDS = (pb.ENTRY_KIND_EFFECT, pb.ENTRY_KIND_CHILD)
 _REPLAYS_MAX = 3
+_ADVICE = "Take a limiter's permit inside the step or effect, and resume the run"
 # The runs whose replay was given up because a branch fell behind.
 _replayed_again: deque[str] = deque(maxlen=10_000)
 
@@ -27,6 +28,7 @@ class DivergenceGuard:
         self._substitutions = SubstitutionGuard(self._history)
         # A timeout of the handler's thread has been extended since its last operation.
         self.extended = False
+        self._reordered = False
 
     def began_call(self, operation: Operation) -> None:
         if self._is_side_thread():
@@ -60,7 +62,8 @@ class DivergenceGuard:
             if not missing or not own or own.origin.turn <= queue.position + 1:
                 return False
             if not extensible:
-                self.doubt_timeout(missing.key)
+                # If this returns, the next operation shows whether the thread was only polling.
+                self.replay_again(self._root, f"'{missing.key}' was not reached in time")
             self.extended = True
             return extensible and queue.holds_deadline(missing)
 
@@ -74,16 +77,17 @@ class DivergenceGuard:
                 if is_early or key not in self._history.entries:
                     self.reject_timeout(missing.key)
 
-    def doubt_timeout(self, key: str) -> None:
-        """If this returns, the thread's next operation shows whether it was only polling."""
-        self.replay_again(self._root, f"'{key}' was not reached in time")
+    def check_lost_timeout(self, key: str) -> None:
+        """A loop that polls loses timeouts too, so something else must have changed as well."""
+        before, now = self._history.entries[key].origin, self._scheduler.operations[key].origin
+        if self._reordered or before.arguments_digest != now.arguments_digest:
+            self._reject(
+                FinalFailure(f"a replay reached '{key}' without its recorded timeout. {_ADVICE}")
+            )
 
     def reject_timeout(self, key: str) -> None:
         self._reject(
-            FinalFailure(
-                f"a timeout expired in a replay before the recorded '{key}'. Take a limiter's "
-                "permit inside the step or effect, or resume the run when the limiter is free"
-            )
+            FinalFailure(f"a timeout expired in a replay before the recorded '{key}'. {_ADVICE}")
         )
 
     def _reject(self, failure: FinalFailure) -> None:
@@ -153,4 +157,5 @@ class DivergenceGuard:
         else:
             self.replay_again(scope, problem)
         scope.queue.overtaken.clear()
+        self._reordered = True
         log.warning("run %s continues in another order: %s", self._task_id, problem)

@@ -141,7 +141,10 @@ class Effect:
         live, operation, error = self.live, self.operation, self._error
         later: Exception | None = asks_for_later(error) if error else None
         if error and not later and self._unknowns >= self._tries_max():
-            later = EffectUnknown(f"the outcome of '{self._key}' is unknown: {describe(error)}")
+            later = EffectUnknown(
+                f"the outcome of '{self._key}' is unknown: {describe(error)}. "
+                "For a definite rejection, raise FinalFailure"
+            )
             if self._retry_after:
                 later = RetryAfter(self._retry_after, str(later))
             later.__cause__, self._unknowns = error, 0

@@ -55,6 +55,8 @@ class Place(NamedTuple):
     enclosing: tuple[Detour, ...] = ()
     # The number of each job that led to this thread, and of its own next one.
     thread: tuple[int, ...] = (0,)
+    # The timeouts of the thread since its last operation or job.
+    expiries: int = 0
 
 
 START = Place()
@@ -78,8 +80,13 @@ def fork_thread() -> Place:
     path = here.thread
     if path == START.thread:
         path = getattr(threading.current_thread(), "_caxton_place", START).thread
-    place.set(here._replace(thread=(*path[:-1], path[-1] + 1)))
+    place.set(here._replace(thread=(*path[:-1], path[-1] + 1), expiries=0))
     return Place(thread=(*path, 0))
+
+
+def count_expiry() -> None:
+    here = place.get()
+    place.set(here._replace(expiries=here.expiries + 1))
 
 
 def thread_name() -> str:

@@ -149,7 +149,10 @@ def _watch_waits() -> None:
             )
             return done or wait_in_order(condition, seconds)
 
-        expiry = Expiry(condition, max(timeout, 0), longer, caller.f_code.co_name != "as_completed")
+        several = (
+            caller.f_code.co_name == "as_completed" and len(caller.f_locals.get("pending", ())) > 1
+        )
+        expiry = Expiry(condition, max(timeout, 0), longer, extensible=not several)
         if current_activity.get():
             return detours.thread_expired(expiry)
         # Other waits may be those of a limiter, which differ from pass to pass.

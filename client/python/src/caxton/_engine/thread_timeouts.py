@@ -1,7 +1,8 @@
 """Makes the timeouts with which a handler's threads wait for each other end alike in every pass."""
 
+import itertools
 import threading
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 
 from caxton._engine import places
 from caxton._engine.history import VOID
@@ -28,9 +29,9 @@ def extend(wait: Callable[[float], bool], holds: Callable[[], bool], seconds: fl
     return False
 
 
-def keys_here(prefix: str) -> list[str]:
+def keys_here(prefix: str) -> Iterator[str]:
     name = places.thread_name()
-    return [f"{prefix}{name}-{number}" for number in range(_IN_A_ROW_MAX)]
+    return (f"{prefix}{name}-{number}" for number in itertools.count())
 
 
 class BranchTimeout:
@@ -40,7 +41,7 @@ class BranchTimeout:
         self._live, self._queue = live, live.root.queue
         entries, keys = live.history.entries, keys_here(prefix)
         free = (k for k in keys if not self._queue.has_begun(k) and k + VOID not in entries)
-        self.key = next(free, "")
+        self.key = next(free) if places.place.get().expiries < _IN_A_ROW_MAX else ""
         self.recorded = entries.get(self.key)
 
     def is_early(self) -> bool:
@@ -70,6 +71,7 @@ class BranchTimeout:
             operation.ready, operation.origin.lag_millis = True, int(1000 * seconds)
             item = None if self.recorded else pb.RunItem(step={"value": True})
             start_remote(live, operation, item)
+        places.count_expiry()
         condition.release()
         try:
             run_sync(observe(live, operation))

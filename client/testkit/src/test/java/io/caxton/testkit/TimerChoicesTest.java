@@ -65,5 +65,6 @@ class TimerChoicesTest extends WorkflowTestBase {
               return run.step("report", String.class, () -> payee);
             });
     assertThat(handle.result(PATIENCE)).isEqualTo("ann");
+    assertThat(passes).hasValue(3);
   }
 }

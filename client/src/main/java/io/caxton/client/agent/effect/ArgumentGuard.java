@@ -15,7 +15,7 @@ import java.util.Set;
 
 /**
  * Notices a replay that moves an effect's captured values, or a child's input, from one key to
- * another. A difference alone is only logged, because a captured timestamp is harmless.
+ * another. A difference alone is logged, unless {@link TimerChoices} suspects a timeout.
  */
 final class ArgumentGuard {
   private static final String ADVICE =

@@ -160,7 +160,11 @@ final class Effect {
     Optional<RuntimeException> later = RetryRequests.asksForLater(error.get());
     if (later.isEmpty() && unknowns >= triesMax()) {
       unknowns = 0;
-      String doubt = "effect '" + key + "' may have acted, so its outcome is unknown";
+      String doubt =
+          "effect '"
+              + key
+              + "' may have acted, so its outcome is unknown. For a definite rejection, throw"
+              + " FinalFailure";
       later =
           Optional.of(
               retryAfter.isPresent()

@@ -65,8 +65,8 @@ final class TimerChoices {
     // A deadline rarely chooses a value, so the order must have changed too.
     boolean timed =
         FALLBACK.isInCaller()
-            || (effect.scope.queue().isOutOfTurn(effect)
-                && (live.timedJoins.hasJoined() || DEADLINE.isInCaller()));
+            || live.timedJoins.hasJoined()
+            || (effect.scope.queue().isOutOfTurn(effect) && DEADLINE.isInCaller());
     return timed && !CHANGING.containsKey(live.localId())
         ? Optional.of(
             new FinalFailure(
