@@ -34,6 +34,25 @@ class DivergenceGuard:
         if self._is_side_thread():
             self._substitutions.began(operation)
 
+    def check_owner(self, key: str) -> None:
+        """A call's threads use the handler's keys, and a replay skips the calls that have ended."""
+        context = None if current_scope.get() else starter()
+        scope = context.get(current_scope) if context else None
+        if not scope or scope.history is not self._history or scope.returned or not scope.owner:
+            return
+        call = scope.owner
+        while call.scope.owner:
+            call = call.scope.owner
+        if not self._history.entries[key].origin.inserted_at:
+            self._root.queue.reinstate(call)
+        if owner := self._history.earlier_owner(key, call.key, call.origin.turn):
+            self._reject(
+                FinalFailure(
+                    f"key '{key}' is used twice, by threads of '{owner}' and '{call.key}'. "
+                    "Such threads get no prefix, so make their keys unique in the run"
+                )
+            )
+
     def check_call(self, operation: Operation) -> None:
         is_new = operation.kind in ACTING_KINDS and operation.key not in self._history.entries
         if is_new and self._root.queue.passed:

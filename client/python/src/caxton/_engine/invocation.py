@@ -326,6 +326,8 @@ class Invocation:
                     f"{kind_name(kind)}. Give the changed operation a new key"
                 )
             else:
+                if recorded:
+                    self.divergence.check_owner(key)
                 space.keys.add(key)
                 operation = self.open(scope, key, kind)
                 operation.rounds = space.rounds

@@ -142,6 +142,12 @@ class DeliveryQueue(Generic[T]):
         contention.note_begun(ticket.key, not self.reacting)
         lowered_limits.note_begun(self, ticket.key)
 
+    def reinstate(self, ticket: T) -> None:
+        """The step was only interrupted. As an insertion, it would wait for its own threads."""
+        if ticket in self._inserted and ticket.key not in self._history.entries:
+            self._inserted.remove(ticket)
+            ticket.origin.inserted_at = 0
+
     def abandon(self, ticket: T) -> None:
         """If the code once reacted to this outcome, a race now has another winner."""
         self.reordered |= ticket.number in self._causes

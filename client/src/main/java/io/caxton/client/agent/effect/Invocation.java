@@ -326,6 +326,7 @@ final class Invocation {
                     .formatted(key, Keys.name(recorded), Keys.name(kind))),
             scope);
       }
+      substitutions.checkOwner(operation);
       if (scope.queue().expected.isLate(key, scope.queue().position)) {
         replayAgain(scope, key);
       }
