@@ -150,6 +150,7 @@ export class Operation implements Ticket {
     timerMillis: 0,
     repaired: false,
     predetermined: false,
+    owner: 0,
   };
   number?: number;
   ready = false;

@@ -43,7 +43,7 @@ public final class HistoryKeys {
     if (effect.getOutcome() != 0 && mayBeNewToHandler(effect)) {
       keys.add(outcomes(runId).number(effect.getOutcome()).build());
     }
-    if (effect.getFailures() > 0 || effect.getUnknowns() > 0) {
+    if (effect.getFailures() > 0 || effect.getUnknowns() > 0 || effect.getInDoubt()) {
       keys.add(unsuccessful(runId).number(effect.getIndex()).build());
     }
     return keys;
@@ -121,7 +121,10 @@ public final class HistoryKeys {
     return IndexKey.of('i').text(runId).partition();
   }
 
-  /** The prefix of a run's effects with a try that failed or had an unknown outcome. */
+  /**
+   * The prefix of a run's effects with a try that failed or had an unknown outcome, and of its
+   * children in doubt.
+   */
   public static IndexKey unsuccessful(String runId) {
     return IndexKey.of('u').text(runId).partition();
   }

@@ -308,6 +308,7 @@ public final class RunRepairs implements TaskFollower {
     return entry
         .setState(EffectState.EFFECT_STATE_WAITING)
         .clearCancelled()
+        .clearInDoubt()
         .clearFailure()
         .clearOutcome()
         .clearEndedPosition()

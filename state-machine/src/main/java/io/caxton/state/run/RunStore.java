@@ -194,12 +194,13 @@ public final class RunStore implements TaskFollower {
           }
         });
     if (!task.getParentRunId().isEmpty()) {
+      boolean inDoubt = ChildDoubt.of(replica, fleet, effects, task);
       wakeups.settleAfterwards(
           fleet,
           task.getParentRunId(),
           task.getParentKey(),
           task.getId(),
-          entry -> Entries.withOutcome(entry, GroupStore.outcome(task)));
+          entry -> Entries.withOutcome(entry, GroupStore.outcome(task)).setInDoubt(inDoubt));
     }
   }
 
