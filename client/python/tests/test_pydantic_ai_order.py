@@ -1,6 +1,7 @@
 """Each run of a Pydantic AI agent keeps its answer in a replay."""
 
 import asyncio
+import random
 
 import pytest
 
@@ -178,3 +179,23 @@ def test_a_run_of_the_last_release_precedes_an_equal_new_one(app):
     with app.worker():
         upgraded.submit_sync().result_sync(30)
     assert seen[1:] == [["old", "go"]] * 2
+
+
+@pytest.mark.parametrize("seed", [0, 1, *(pytest.param(n, marks=long) for n in range(2, 24))])
+def test_edited_prompts_keep_their_answers_unless_they_have_also_moved(app, seed):
+    print(f"seed {seed}")
+    rng, writer = random.Random(seed), durable(scripted([]))
+    names = rng.choice([["ann", "bob", "eve", "kim"], ["A-1007", "A-1008", "B-1009"]])
+    shift, concurrent = seed % 2 * rng.randrange(1, len(names)), rng.random() < 0.5
+
+    async def body(run, replay):
+        order, verb = (names[shift:] + names[:shift], "Now refund") if replay else (names, "Pay")
+        calls = (answer(writer, f"{verb} {name}", deps=n) for n, name in enumerate(order))
+        texts = await asyncio.gather(*calls) if concurrent else [await each for each in calls]
+        return dict(zip(order, texts, strict=True))
+
+    if shift:
+        with pytest.raises(RunFailed, match="in another order"):
+            passes(app, body)
+    else:
+        assert passes(app, body) == [{name: f"Pay {name}" for name in names}] * 2

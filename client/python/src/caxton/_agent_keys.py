@@ -21,6 +21,7 @@ from uuid import UUID
 
 from caxton._agent_callers import current_item
 from caxton._agent_matching import RunMatcher
+from caxton._agent_moves import sample, words_of
 from caxton._agent_owner import check_owner
 from caxton._agent_starts import BOUND, Clues, Start
 from caxton._engine.call_sites import branch_site
@@ -87,7 +88,8 @@ async def begin_agent_run(
     start = Start(digest, branch, _digest(ascii(_plain(members))) if members else "")
     if options is not None:
         start = start._replace(options=_digest(ascii(_plain(options))))
-    clues = Clues(_digest(_CLOCK.sub("", text)), item)
+    words = words_of(text := _CLOCK.sub("", text))
+    clues = Clues(_digest(text), item, sample(words))
     with live.lock:
         stem = f"{name if _fitted(name) == name else _digest(name)[:6]}."
         runs = numbering.runs[name] = numbering.runs.get(name) or RunMatcher(
@@ -109,7 +111,8 @@ async def begin_agent_run(
         Context().run(asyncio.get_running_loop().call_later, _POLL_SECONDS, due.set)
         await due.wait()
     with live.lock:
-        number = runs.claim(live, start, clues, ordered)
+        if number := runs.claim(live, start, clues, ordered):
+            runs.check_edit(live, number, clues, words)
     run = Run(live, live.grant)
     if number is None:
         await run._value(runs.order_key, lambda: "true")

@@ -8,6 +8,7 @@ If unrecorded I/O may have given a branch another item, its variables can show t
 from collections import deque
 from collections.abc import Callable, Collection
 
+from caxton._agent_moves import Moves
 from caxton._agent_starts import BOUND, Clues, RecordedStarts, Start
 from caxton._engine.invocation import Invocation
 from caxton.errors import FinalFailure
@@ -25,6 +26,7 @@ class RunMatcher:
         self._name = name
         self._records = records = RecordedStarts(live, prefix + stem)
         self._raced = records.raced
+        self._moves = Moves({number: each.words for number, each in records.clues.items()})
         self._inputs: set[tuple[str, str | None]] = set()
         # The recorded starts and inputs whose numbers went to runs that differ from them.
         self._lent: set[Start | str] = set()
@@ -128,6 +130,15 @@ class RunMatcher:
         if recorded != start and not repeated:
             self._lent.add(recorded if recorded.input == start.input else recorded.input)
         return records.claim(number)
+
+    def check_edit(self, live: Invocation, number: int, clues: Clues, words: list[str]) -> None:
+        unchanged = number in self._records.having("wording", clues.input)
+        if not unchanged and self._moves.is_moved(number, words):
+            problem = (
+                f"a replay gave the runs of agent '{self._name}' other prompts in another order, "
+                "which would swap their results. Restore the order, and resume the run"
+            )
+            raise live.fail(FinalFailure(problem))
 
     def _confirmed(self, live: Invocation, start: Start, clues: Clues, guess: int) -> int:
         """Returns the number of a run whose place proves nothing, or 0 if it is new."""

@@ -27,6 +27,7 @@ class Clues(NamedTuple):
     input: str = ""
     # It is empty in sequential code, and begins with BOUND in a branch that has only one item.
     item: str = ""
+    words: str = ""
 
     @property
     def variables(self) -> set[str]:

@@ -48,10 +48,12 @@ export class Conversation {
     process.nextTick(() => (this.#branch = undefined));
   }
 
-  start(request: Request): void {
+  start(request: Request, text: string): void {
     const branch = this.#branch ?? currentBranch(this.run.live);
     if (this.lostContext) branch.unordered = branch.lostContext = true;
-    this.#started = handled(identify(this.run, this.options.name ?? "agent", request, branch));
+    this.#started = handled(
+      identify(this.run, this.options.name ?? "agent", request, text, branch),
+    );
   }
 
   key(name: string): string {

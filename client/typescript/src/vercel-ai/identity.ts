@@ -15,6 +15,7 @@ import {
   isUntraced,
   mayDiffer,
 } from "./branches.js";
+import { Moves, sample } from "./moves.js";
 
 /** Digests of what the agent was given. */
 export interface Request {
@@ -27,6 +28,7 @@ export interface Request {
 interface Start extends Request, Branch {
   number: number;
   origin: pb.Origin;
+  words?: string;
 }
 
 /** A call of this pass. */
@@ -45,6 +47,7 @@ interface Starts {
   /** The records that went to a call with another owner. */
   foreign: Start[];
   last: number;
+  moves: Moves;
 }
 
 const scopes = new WeakMap<Scope, Map<string, Starts>>();
@@ -54,6 +57,7 @@ export async function identify(
   run: Run,
   name: string,
   request: Request,
+  text: string,
   branch: Branch,
 ): Promise<[id: string, seed: string]> {
   const { live } = run;
@@ -95,11 +99,20 @@ export async function identify(
     );
     if (start) starts.unclaimed.delete(start);
     if (start && !same(start)) starts.adopted.push(start);
-    const id = `${name}-${start?.number ?? ++starts.last}`;
+    const number = start?.number ?? ++starts.last;
+    if (!(start && same(start)) && starts.moves.isMoved(number, text))
+      throw live.fail(
+        new FinalFailure(
+          `a replay gave the calls of '${scope.prefix}${name}' other prompts in another order, which would swap their results. Restore the order, and resume the run`,
+        ),
+        scope,
+      );
+    const id = `${name}-${number}`;
     // Unlike a plain step, this one is never recorded before its place in the replay is known.
     const started = await run.startStep(`${id}/start`, () => ({
       ...request,
       ...branch,
+      words: sample(text),
       seed: randomUUID(),
     }));
     return [id, (await started.result()).seed];
@@ -196,6 +209,7 @@ function startsOf(scope: Scope, name: string): Starts {
       unclaimed: new Set(found),
       adopted: [],
       foreign: [],
+      moves: new Moves(found),
       last: found.at(-1)?.number ?? 0,
     });
   }

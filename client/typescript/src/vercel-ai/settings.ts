@@ -8,7 +8,7 @@ import { type Choice, type Condition, Decisions } from "./decisions.js";
 import { withoutGuard } from "./guard.js";
 import { durableModel, type ModelSettings, resolve } from "./models.js";
 import { Tools, type ToolSettings } from "./tools.js";
-import { digest, mapValues } from "./values.js";
+import { digest, pack, mapValues } from "./values.js";
 
 interface Step extends Choice {
   toolsContext?: unknown;
@@ -65,7 +65,13 @@ export function recorded(conversation: Conversation, settings: Settings): Settin
   for (const each of [stopWhen, prepareStep].flat()) conversation.variables.readers.add(each);
   const decisions = new Decisions(conversation);
   conversation.contexts = [settings.runtimeContext, settings.toolsContext];
-  conversation.start({
+  const given = [
+    settings.prompt ?? settings.messages,
+    settings.instructions ?? settings.system,
+    ...conversation.contexts,
+    settings.options,
+  ];
+  const request = {
     prompt: digest(settings.prompt ?? settings.messages),
     owner: tools.owner(),
     setup: digest([
@@ -75,7 +81,11 @@ export function recorded(conversation: Conversation, settings: Settings): Settin
       // A context may hold a client with circular references.
       attempt(() => digest([settings.runtimeContext, settings.toolsContext, settings.options])),
     ]),
-  });
+  };
+  conversation.start(
+    request,
+    given.map((each) => attempt(() => JSON.stringify(pack(each)))).join(),
+  );
   const returnsApprovals = Object.values(settings.tools ?? {}).some(
     (tool) =>
       (settings.toolApproval ?? tool?.needsApproval) &&

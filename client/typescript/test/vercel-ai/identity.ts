@@ -26,6 +26,27 @@ function refunds(asAgent = false) {
 const customers = ["ann", "bob"];
 
 cases(0, {
+  async "edited prompts keep their records unless they have also moved"({ call }) {
+    for (const order of [
+      ["ann", "bob"],
+      ["bob", "ann"],
+      ["eve", "ann"],
+    ]) {
+      const texts = call(async (run) => {
+        const model = scripted([]);
+        for (const [n, name] of (run.attempt === 1 ? customers : order).entries())
+          await generate({
+            model,
+            prompt: `${run.attempt === 1 ? "Pay" : "Please refund"} ${name} (${n})`,
+          });
+        replay(run);
+        return "done";
+      });
+      if (order[0] === "ann") assert.equal(await texts, "done");
+      else await assert.rejects(texts, /other prompts in another order/);
+    }
+  },
+
   async "equal requests that start in another order keep their records"({ call }) {
     for (const asAgent of [false, true]) {
       const { paid, refund } = refunds(asAgent);
