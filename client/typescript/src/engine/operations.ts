@@ -9,6 +9,7 @@ import {
 import { asError } from "../failures.js";
 import { handled } from "../latch.js";
 import { pb } from "../protocol/index.js";
+import { doubtOf } from "./doubt.js";
 import { now } from "../time.js";
 import { hasReason } from "../transport/status.js";
 import type { Entry } from "./history.js";
@@ -148,9 +149,12 @@ class Observer<T> implements Waiter {
     // Libraries such as signal-exit put back the `process.emit` that they found when they loaded.
     containRejections();
     void handled(this.promise);
-    if (delivered && failure)
-      this.#reject(isOutcome(failure) ? failure : this.live.fail(failure, scope));
-    else if (scope.returned) this.#reject(new HandlerExit("the handler or step has returned"));
+    if (delivered && failure) {
+      const fatal = isOutcome(failure)
+        ? doubtOf(scope, this.live.history.settled(operation.key), failure)
+        : failure;
+      this.#reject(fatal ? this.live.fail(fatal, scope) : failure);
+    } else if (scope.returned) this.#reject(new HandlerExit("the handler or step has returned"));
     else {
       const exit = scope.exit();
       afterTools(scope, () => this.#reject(exit), operation);

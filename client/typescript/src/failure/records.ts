@@ -1,6 +1,6 @@
 // The JSON record of a failure. All SDKs share its fields, except `typescript`.
 
-import { OperationFailed } from "../errors.js";
+import { ChildFailed, OperationFailed } from "../errors.js";
 import { capture, messageOf, rebuild, typeOf } from "./causes.js";
 import { classify, membersOf, wasTurnedAway } from "./classifier.js";
 import { failedEntries } from "./failed-entries.js";
@@ -87,6 +87,8 @@ export const outages = new WeakSet<object>();
 export function innerOutage(error: unknown, depth = 8): OperationFailed | undefined {
   if (!error || !depth) return undefined;
   return attempt(() => {
+    // A resumed child repeats nothing, so a resume may retry its caller as after an outage.
+    if (error instanceof ChildFailed) return error;
     if (error instanceof OperationFailed)
       return outages.has(error.cause as object) ? error : undefined;
     const members = membersOf(error);

@@ -1,7 +1,7 @@
 // A resume repeats the tools whose errors no model has seen, unless the handler has acted on them.
 import assert from "node:assert/strict";
 import type { ToolSet } from "ai";
-import { RetryAfter } from "caxton-sdk";
+import { App, EffectUnknown, RetryAfter } from "caxton-sdk";
 import { action, httpError, loop, scripted } from "../scripted-ai.js";
 import { cases } from "../serving.js";
 import { generate, stream } from "./fixtures.js";
@@ -19,6 +19,32 @@ async function ask(tools: ToolSet): Promise<string> {
 }
 
 cases(0, {
+  async "a resume continues a tool's child, whose doubt no model sees"({ submit, server }) {
+    const app = new App();
+    const child = app.task("child", { attempts: 1 }, (run, lost: boolean) =>
+      run.effect("pay", () => {
+        if (down) throw lost ? new EffectUnknown("lost") : httpError(503);
+        return (paid.push("pay"), "paid");
+      }),
+    );
+    await server.serve(app);
+    for (const shape of ["outage", "lost", "started"]) {
+      [down, paid.length] = [true, 0];
+      const handle = await submit(async (run) => {
+        const started = shape === "started" ? await run.start("child", child, true) : undefined;
+        const tool = action(() => started?.result() ?? run.call("child", child, shape === "lost"));
+        return ask({ tool });
+      }, 1);
+      await assert.rejects(
+        handle.result(),
+        shape === "outage" ? /scripted/ : /with an unknown outcome/,
+      );
+      down = false;
+      await handle.resume(shape === "started" ? { retry: ["child"] } : {});
+      assert.deepEqual([await handle.result(), paid], ["text:paid", ["pay"]], shape);
+    }
+  },
+
   async "a resume repeats a tool whose own operation met an outage"({ submit }) {
     for (const shape of ["effect", "step", "wrapped", "fallback", "group"]) {
       [down, paid.length] = [true, 0];
