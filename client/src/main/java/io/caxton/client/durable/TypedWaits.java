@@ -74,13 +74,28 @@ record TypedWaits(TaskContext task, LiveRun run, Codec codec, String prefix) {
             wait,
             entry -> {
               if (entry.getState() == EffectState.EFFECT_STATE_FAILED) {
-                throw new ChildFailed(
-                    entry.getChildId(), entry.getFailure(), Results.details(entry));
+                throw childFailure(entry);
               }
               return decode.apply(entry.getResult());
             });
     pending.blockedByOwnKey = held.blocks(child);
     return pending;
+  }
+
+  /** An unknown outcome must not reach a model, which would make the call again. */
+  private ChildFailed childFailure(RecordedEffect entry) {
+    var failure = new ChildFailed(entry.getChildId(), entry.getFailure(), Results.details(entry));
+    if (entry.getInDoubt()) {
+      run.failInsideEffect(
+          new FinalFailure(
+              "child '"
+                  + entry.getKey()
+                  + "' failed with an unknown outcome, so its caller may have acted. Resume this"
+                  + " run when the cause is fixed: "
+                  + entry.getFailure(),
+              failure));
+    }
+    return failure;
   }
 
   Pending<Void> timer(String key, StartSleep.Builder sleep, boolean wait) {

@@ -1,6 +1,5 @@
 package io.caxton.client.langchain4j;
 
-import com.google.common.base.Throwables;
 import dev.langchain4j.agent.tool.ToolExecutionRequest;
 import dev.langchain4j.invocation.InvocationContext;
 import dev.langchain4j.invocation.InvocationParameters;
@@ -11,7 +10,6 @@ import io.caxton.client.agent.EffectFailed;
 import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.agent.Run;
 import io.caxton.client.agent.effect.LiveRun;
-import io.caxton.client.agent.failure.Classifier;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -75,11 +73,6 @@ record RecordedToolExecutor(
     }
   }
 
-  /** A sub-agent's outage lies behind the recorded failure of its model. */
-  private static boolean isOutage(EffectFailed failed) {
-    return Throwables.getCausalChain(failed).stream().anyMatch(Classifier::wasTurnedAway);
-  }
-
   private ToolExecutionResult perform(
       ToolExecutionRequest request, InvocationContext context, Supplier<ToolExecutionResult> work) {
     String name =
@@ -109,7 +102,7 @@ record RecordedToolExecutor(
       if (run instanceof LiveRun live
           && byAiService
           && policy.hold().isEmpty()
-          && isOutage(failed)) {
+          && live.outages().isOutage(failed)) {
         live.outages().toolFailed(context.invocationId(), failed);
       }
       throw RecordedCall.original(failed);

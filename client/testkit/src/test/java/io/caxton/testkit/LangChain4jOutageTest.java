@@ -24,7 +24,9 @@ import io.caxton.client.durable.RunHandle;
 import io.caxton.client.langchain4j.RecordedModel;
 import io.caxton.client.langchain4j.RecordedStreamingModel;
 import io.caxton.client.langchain4j.RecordedTools;
+import java.net.SocketTimeoutException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -32,6 +34,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A resume repeats the tools whose errors no model has seen. */
 class LangChain4jOutageTest extends WorkflowTestBase {
@@ -56,6 +59,7 @@ class LangChain4jOutageTest extends WorkflowTestBase {
   private volatile boolean down = true;
   private boolean fallsBack;
   private boolean fails;
+  private boolean mailsThroughAgent;
   private Consumer<AiServices<Clerk>> configure = service -> {};
 
   private String available(String result) {
@@ -117,7 +121,10 @@ class LangChain4jOutageTest extends WorkflowTestBase {
             .streamingChatModel(
                 new RecordedStreamingModel(run, "stream", streaming, EffectPolicy.REPEAT))
             .tools(
-                RecordedTools.list(run, EffectPolicy.REPEAT, new Tools(work, () -> note("mail"))))
+                RecordedTools.list(
+                    run,
+                    EffectPolicy.REPEAT,
+                    new Tools(work, () -> mailsThroughAgent ? backup(run) : note("mail"))))
             .toolExecutionErrorHandler(
                 (error, context) ->
                     ToolErrorHandlerResult.text(fallsBack ? backup(run) : "failed"));
@@ -188,6 +195,81 @@ class LangChain4jOutageTest extends WorkflowTestBase {
     down = false;
     handle.resume();
     assertThat(handle.result(PATIENCE)).isEqualTo(acts ? "failed" : "paid");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"child", "effect", "step"})
+  void shouldRepeatAToolWhoseOperationMetAnOutage(String shape) throws Exception {
+    serve(CHILD, (run, input) -> pay(run));
+    RunHandle<String> handle =
+        start(
+            (run, input) ->
+                ask(
+                    run.untyped(),
+                    false,
+                    () ->
+                        switch (shape) {
+                          case "child" -> run.call("child", CHILD, "");
+                          case "step" -> run.step("step", String.class, () -> pay(run));
+                          default -> pay(run);
+                        }));
+    assertPaidAfterAResume(handle, "busy");
+  }
+
+  @Test
+  void shouldNotTakeTheSubAgentOfAnotherToolForAReaction() throws Exception {
+    mailsThroughAgent = true;
+    assertPaidAfterAResume(
+        start(
+            (run, input) ->
+                run.step(
+                    "chat",
+                    String.class,
+                    () -> ask(run.untyped(), false, () -> note(available("paid"))))),
+        "busy");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldNotTellTheModelOfAChildInDoubt(boolean pooled) throws Exception {
+    var pool = closing(Executors.newSingleThreadExecutor());
+    pool.submit(() -> {}).get();
+    serve(
+        CHILD,
+        (run, input) ->
+            run.effect(
+                "pay",
+                String.class,
+                call -> {
+                  if (down) {
+                    throw new SocketTimeoutException("no response");
+                  }
+                  return note("paid");
+                }));
+    assertPaidAfterAResume(
+        start(
+            (run, input) ->
+                ask(
+                    run.untyped(),
+                    false,
+                    () ->
+                        CompletableFuture.supplyAsync(
+                                () -> run.call("child", CHILD.retry(1, PATIENCE), ""),
+                                pooled ? pool : Runnable::run)
+                            .join())),
+        "failed with an unknown outcome");
+  }
+
+  private String pay(DurableRun run) {
+    return run.effect("pay", String.class, call -> note(available("paid")));
+  }
+
+  private void assertPaidAfterAResume(RunHandle<String> handle, String failure) throws Exception {
+    assertThatThrownBy(() -> handle.result(PATIENCE)).hasMessageContaining(failure);
+    down = false;
+    handle.resume();
+    assertThat(handle.result(PATIENCE)).isEqualTo("paid");
+    assertThat(calls).containsOnlyOnce("paid");
   }
 
   @Test

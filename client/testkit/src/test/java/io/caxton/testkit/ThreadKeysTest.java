@@ -10,13 +10,19 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The threads of a step use the handler's keys, so another step must not take their results. */
 @Tag("long")
 class ThreadKeysTest extends WorkflowTestBase {
-  private RunHandle<String> settle(boolean unique) {
-    ExecutorService pool = closing(Executors.newVirtualThreadPerTaskExecutor());
+  private RunHandle<String> settle(boolean unique, boolean existingPool) throws Exception {
+    ExecutorService pool =
+        closing(
+            existingPool
+                ? Executors.newSingleThreadExecutor()
+                : Executors.newVirtualThreadPerTaskExecutor());
+    pool.submit(() -> {}).get();
     return start(
         (run, input) -> {
           for (String invoice : List.of("x", "y")) {
@@ -42,15 +48,28 @@ class ThreadKeysTest extends WorkflowTestBase {
         });
   }
 
-  @Test
-  void shouldRejectAKeyThatASkippedStepHasUsed() {
-    assertThatThrownBy(() -> settle(false).result(Duration.ofSeconds(90)))
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldRejectAKeyThatASkippedStepHasUsed(boolean existingPool) {
+    assertThatThrownBy(() -> settle(false, existingPool).result(Duration.ofSeconds(90)))
         .hasMessageContaining("'pay' is used twice");
   }
 
-  @Test
-  void shouldGiveAnInterruptedStepItsOwnResults() throws Exception {
-    assertThat(settle(true).result(PATIENCE)).isEqualTo("done");
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldGiveAnInterruptedStepItsOwnResults(boolean existingPool) throws Exception {
+    RunHandle<String> handle = settle(true, existingPool);
+    assertThat(handle.result(PATIENCE)).isEqualTo("done");
+    assertThat(
+            RunReplay.ofJson(caxton.export(handle.id()))
+                .against(
+                    FLOW,
+                    (run, input) -> {
+                      List.of("x", "y").forEach(key -> run.step(key, String.class, () -> key));
+                      return "done";
+                    })
+                .differences())
+        .isEmpty();
     assertThat(calls).containsExactly("x", "y");
   }
 }

@@ -52,6 +52,26 @@ class TimerChoicesTest extends WorkflowTestBase {
   }
 
   @Test
+  void shouldAcceptARotatedToken() throws Exception {
+    ExecutorService pool = closing(Executors.newVirtualThreadPerTaskExecutor());
+    var handle =
+        start(
+            (run, input) -> {
+              String payee =
+                  CompletableFuture.supplyAsync(
+                          () -> run.step("quote", String.class, () -> "ann"), pool)
+                      .completeOnTimeout("bob", 30, TimeUnit.SECONDS)
+                      .join();
+              String token = run.task().attempt() == 1 ? "old" : "new";
+              run.effect("pay", String.class, call -> note(token));
+              replayOnce(run);
+              return payee;
+            });
+    assertThat(handle.result(REPLAYS)).isEqualTo("ann");
+    assertThat(calls).containsExactly("old");
+  }
+
+  @Test
   void shouldNotDelayANewStepAfterAReplayAtTheOriginalSpeed() throws Exception {
     var passes = new AtomicInteger();
     ExecutorService pool = closing(Executors.newVirtualThreadPerTaskExecutor());

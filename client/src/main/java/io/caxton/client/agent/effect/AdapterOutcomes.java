@@ -59,13 +59,21 @@ final class AdapterOutcomes {
             .filter(entry -> entry.getOrigin().getTurn() == 0 && !entry.getOrigin().getRepaired())
             .map(entry -> entry.getKey() + "/")
             .toList();
+    // A sub-agent of another requested tool has not seen the failure.
+    List<String> otherTools =
+        entries.stream()
+            .filter(entry -> entry.getOrigin().getPredetermined())
+            .map(entry -> entry.getKey() + "/")
+            .filter(tool -> !failed.getKey().startsWith(tool))
+            .toList();
     return entries.stream()
         .filter(
             later ->
                 History.isDone(later)
                     && later.getKind() == EntryKind.ENTRY_KIND_EFFECT
                     && later.getBegunPosition() > failed.getEndedPosition()
-                    && clusterMayOverlook(later, failed, unordered))
+                    && clusterMayOverlook(later, failed, unordered)
+                    && otherTools.stream().noneMatch(later.getKey()::startsWith))
         .anyMatch(later -> adapter.reactsToFailure(live.references().load(later.getResult())));
   }
 

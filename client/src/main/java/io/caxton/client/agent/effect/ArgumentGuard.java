@@ -40,6 +40,7 @@ final class ArgumentGuard {
   void note(Operation operation, EffectCall<?> call) {
     synchronized (live.lock) {
       if (differs(operation, CapturedValues.digest(operation.key, call))) {
+        new ThreadOwners(live).differs(operation);
         DeliveryQueue queue = operation.scope.queue();
         Optional<FinalFailure> timed = TimerChoices.suspect(operation);
         queue.pace.doubt(operation);

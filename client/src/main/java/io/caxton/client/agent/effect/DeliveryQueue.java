@@ -163,6 +163,13 @@ final class DeliveryQueue {
     }
   }
 
+  /** The step was only interrupted. As an insertion, it would wait for its own threads. */
+  void reinstate(Operation step) {
+    if (!history.entries.containsKey(step.key) && inserted.remove(step)) {
+      step.origin = step.origin.toBuilder().clearInsertedAt().build();
+    }
+  }
+
   void remove(Operation operation) {
     operation.number = 0;
     open.remove(operation);

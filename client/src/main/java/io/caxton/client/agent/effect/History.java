@@ -214,34 +214,6 @@ final class History {
         .toList();
   }
 
-  /** Returns a call during which the key ended, and which ended before this try's call began. */
-  Optional<String> earlierOwner(String key, Scope call) {
-    int recordedTurn =
-        find(call.prefix.substring(0, call.prefix.length() - 1))
-            .map(RecordedEffect::getOrigin)
-            .map(own -> own.getOuterTurn() > 0 ? own.getOuterTurn() : own.getTurn())
-            .orElse(call.outerTurn);
-    int turn = Math.min(call.outerTurn, recordedTurn);
-    int outcome =
-        find(key)
-            .filter(each -> each.getOrigin().getTurn() == 0 && !each.getOrigin().getRepaired())
-            .map(RecordedEffect::getOutcome)
-            .orElse(0);
-    if (outcome == 0 || outcome >= turn) {
-      return Optional.empty();
-    }
-    return begunIn("").stream()
-        .filter(
-            each ->
-                each.getKind() == EntryKind.ENTRY_KIND_STEP
-                    || each.getKind() == EntryKind.ENTRY_KIND_EFFECT)
-        .filter(each -> each.getOrigin().getTurn() <= outcome)
-        .filter(each -> outcome < each.getOutcome() && each.getOutcome() < turn)
-        .map(RecordedEffect::getKey)
-        .filter(reached::contains)
-        .findFirst();
-  }
-
   /** Whether the entries without a turn show that an earlier pass got further. */
   boolean hasUnreached(String prefix) {
     return withoutTurn.stream()

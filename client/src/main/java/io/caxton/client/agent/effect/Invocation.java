@@ -326,7 +326,6 @@ final class Invocation {
                     .formatted(key, Keys.name(recorded), Keys.name(kind))),
             scope);
       }
-      substitutions.checkOwner(operation);
       if (scope.queue().expected.isLate(key, scope.queue().position)) {
         replayAgain(scope, key);
       }
@@ -341,16 +340,11 @@ final class Invocation {
                 });
       }
       scheduler.operations.put(key, operation);
-      // If a pool has called a try, the other threads of that pool are its siblings.
+      ThreadOwners owners = new ThreadOwners(this);
       operation.mayBeNested =
-          ThreadScope.current().in(this).isEmpty()
-              && root.tries()
-                  .anyMatch(
-                      each ->
-                          each.caller == null
-                              || each.caller.isVirtual()
-                              || each.caller.equals(root.main));
+          ThreadScope.current().in(this).isEmpty() && !owners.candidates().isEmpty();
       scope.queue().add(operation, isReplayed(scope));
+      owners.began(operation);
       substitutions.began(operation);
       scope.queue().expected.passed.began(operation);
     }

@@ -207,6 +207,28 @@ public final class LiveRun implements Run {
         && scope.prefix.startsWith(call.prefix);
   }
 
+  /** Ends the attempt if this thread may work for an effect, whose outcome is then unknown. */
+  public void failInsideEffect(RuntimeException why) {
+    synchronized (live.lock) {
+      List<Scope> scopes =
+          new ThreadOwners(live)
+              .candidates().stream()
+                  .filter(
+                      scope ->
+                          live.root
+                              .tries()
+                              .anyMatch(
+                                  each ->
+                                      each.kind == EntryKind.ENTRY_KIND_EFFECT
+                                          && encloses(each.inner, scope)))
+                  .toList();
+      if (!scopes.isEmpty()) {
+        scopes.forEach(scope -> scope.incomplete = true);
+        throw fail(why);
+      }
+    }
+  }
+
   /** The trace that a child of the calling code belongs to. */
   public TraceParent trace() {
     return live.scope().trace();

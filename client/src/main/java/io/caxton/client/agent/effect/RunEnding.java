@@ -49,15 +49,21 @@ public final class RunEnding {
         .limit(CAUSES_MAX)
         .filter(OperationFailed.class::isInstance)
         .limit(1)
-        .map(failed -> KEY.matcher(String.valueOf(failed.getMessage())))
-        .filter(Matcher::lookingAt)
+        .flatMap(failed -> named(failed).stream())
         .map(
             key ->
                 FailedEntry.newBuilder()
-                    .setKey(key.group(1))
-                    .setSeen(failuresRead.getOrDefault(key.group(1), 0))
+                    .setKey(key)
+                    .setSeen(failuresRead.getOrDefault(key, 0))
                     .build())
         .toList();
+  }
+
+  /** The key with which the message of a recorded failure begins. */
+  Optional<String> named(Throwable failed) {
+    return Optional.of(KEY.matcher(String.valueOf(failed.getMessage())))
+        .filter(Matcher::lookingAt)
+        .map(key -> key.group(1));
   }
 
   public void allowContinuation(Function<Object, ByteString> encoder) {

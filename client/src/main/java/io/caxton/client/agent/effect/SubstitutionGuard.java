@@ -90,23 +90,6 @@ final class SubstitutionGuard {
         && !caller.equals(live.root.main);
   }
 
-  /** A call's threads use the handler's keys, and a replay skips the calls that have ended. */
-  void checkOwner(Operation operation) {
-    ThreadScope thread = ThreadScope.current();
-    Scope call = thread.direct() ? null : thread.scope().get();
-    if (call == null || call.closed || call.isRoot() || !live.equals(call.live)) {
-      return;
-    }
-    Optional<String> owner = live.history.earlierOwner(operation.key, call);
-    if (owner.isPresent()) {
-      String problem =
-          "key '%s' is used twice, first by a thread of '%s'. Such threads get no prefix, so make their keys unique in the run"
-              .formatted(operation.key, owner.get());
-      live.replayIfAllowed(operation.scope, problem);
-      throw live.fail(new FinalFailure(problem), operation.scope);
-    }
-  }
-
   void began(Operation operation) {
     String key = operation.key;
     RecordedEffect recorded = live.history.entries.get(key);

@@ -62,11 +62,10 @@ final class TimerChoices {
     if (before != null && before != digest) {
       CHANGING.put(live.localId(), true);
     }
-    // A deadline rarely chooses a value, so the order must have changed too.
+    // A value such as a rotated token may change, so the order must have changed too.
     boolean timed =
-        FALLBACK.isInCaller()
-            || live.timedJoins.hasJoined()
-            || (effect.scope.queue().isOutOfTurn(effect) && DEADLINE.isInCaller());
+        effect.scope.queue().isOutOfTurn(effect)
+            && (FALLBACK.isInCaller() || live.timedJoins.hasJoined() || DEADLINE.isInCaller());
     return timed && !CHANGING.containsKey(live.localId())
         ? Optional.of(
             new FinalFailure(

@@ -1,10 +1,12 @@
 package io.caxton.client.agent.effect;
 
+import com.google.common.base.Throwables;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.SetMultimap;
 import io.caxton.client.agent.OperationFailed;
+import io.caxton.client.agent.failure.Classifier;
 import io.caxton.v1.EntryKind;
 import io.caxton.v1.FailedEntry;
 import java.util.HashSet;
@@ -45,6 +47,21 @@ public final class ToolOutages {
 
   public synchronized void requestedToolBegins() {
     requested.add(Thread.currentThread().threadId());
+  }
+
+  /**
+   * The outage may lie behind a nested operation. A resumed child repeats nothing, so it counts
+   * too.
+   */
+  public boolean isOutage(OperationFailed tool) {
+    List<Throwable> causes = Throwables.getCausalChain(tool);
+    return causes.stream().anyMatch(Classifier::wasTurnedAway)
+        || causes.stream()
+            .flatMap(cause -> live.ending.named(cause).stream())
+            .flatMap(key -> live.history.find(key).stream())
+            .anyMatch(
+                entry ->
+                    entry.getKind() == EntryKind.ENTRY_KIND_CHILD || Results.read(entry).outage());
   }
 
   /** A tool has met an outage, which the conversation may report to its model. */

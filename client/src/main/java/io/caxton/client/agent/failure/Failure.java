@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
  * A recorded failure, which is the same in every pass of a handler.
  *
  * @param type the exception's simple class name, or empty if there was no exception
+ * @param outage whether a busy or unreachable service turned the call away
  */
 public record Failure(
     String type,
@@ -23,7 +24,8 @@ public record Failure(
     OptionalInt status,
     Optional<Duration> retryAfter,
     String traceback,
-    Throwable cause) {
+    Throwable cause,
+    boolean outage) {
   private static final int RECORD_BYTES_MAX = 32 * 1024;
   private static final Pattern CLASS_NAME =
       Pattern.compile("((?:[\\w.$]+[.$])?(_?[A-Z]\\w*))(?:: |$)");
@@ -35,6 +37,7 @@ public record Failure(
       String message,
       Optional<Integer> status,
       @JsonName("retry_after_millis") Optional<Long> retryAfterMillis,
+      Optional<Boolean> outage,
       String traceback,
       @JsonName("java") Optional<List<String>> classes) {}
 
@@ -42,6 +45,7 @@ public record Failure(
   public static byte[] record(Throwable error) {
     Classification found = Classifier.classify(error);
     String traceback = tracebackOf(error);
+    Optional<Boolean> outage = Optional.of(true).filter(unused -> Classifier.wasTurnedAway(error));
     for (int size = 8192; ; size /= 2) {
       var stored =
           new Stored(
@@ -49,6 +53,7 @@ public record Failure(
               shorten(Responses.messageOf(error), size),
               found.status().stream().boxed().findFirst(),
               found.retryAfter().map(Duration::toMillis),
+              outage,
               shorten(traceback, 2 * size),
               size > 256 ? Optional.of(Causes.capture(error)) : Optional.empty());
       byte[] data = Codec.json().encode(stored, Stored.class);
@@ -68,7 +73,8 @@ public record Failure(
           stored.status().map(OptionalInt::of).orElse(OptionalInt.empty()),
           stored.retryAfterMillis().map(Duration::ofMillis),
           stored.traceback(),
-          Causes.rebuild(stored.classes().orElse(List.of()), stored.message()));
+          Causes.rebuild(stored.classes().orElse(List.of()), stored.message()),
+          stored.outage().orElse(false));
     } catch (RuntimeException e) {
       return fromText(failureText.replaceFirst("^failed, says the \\w+: ", ""));
     }
@@ -84,7 +90,8 @@ public record Failure(
         OptionalInt.empty(),
         Optional.empty(),
         "",
-        Causes.rebuild(named ? List.of(name.group(1)) : List.of(), message));
+        Causes.rebuild(named ? List.of(name.group(1)) : List.of(), message),
+        false);
   }
 
   private static String tracebackOf(Throwable error) {
