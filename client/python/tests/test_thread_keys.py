@@ -1,5 +1,6 @@
 """The threads of a step use the handler's keys, so another step must not take their results."""
 
+import threading
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -35,3 +36,28 @@ def test_a_replay_does_not_hide_a_key_that_two_steps_use(app, monkeypatch, key):
         else:
             settle.call_sync()
             assert paid == ["x", "y"]
+
+
+def test_a_resume_does_not_hide_a_key_that_parallel_steps_use(app, monkeypatch):
+    monkeypatch.setattr(divergence, "_REPLAYS_MAX", 0)
+    first_has_ended = threading.Event()
+
+    @app.task
+    def settle(run: SyncRun):
+        def pay(invoice):
+            if invoice == "y":
+                first_has_ended.wait(30)
+            with ThreadPoolExecutor(1) as pool:
+                return pool.submit(run.effect, "pay", lambda _: invoice).result()
+
+        x, y = (run.start_step(each, pay, each) for each in "xy")
+        x.result()
+        first_has_ended.set()
+        return y.result()
+
+    with app.worker():
+        with pytest.raises(RunFailed, match="'pay' is used twice"):
+            (handle := settle.submit_sync()).result_sync(30)
+        handle.resume_sync()
+        with pytest.raises(RunFailed, match="by threads of 'x' and 'y'"):
+            handle.result_sync(30)

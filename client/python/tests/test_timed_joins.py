@@ -1,5 +1,6 @@
 """A thread's timeout that expires at a limiter in a replay must not change a payment."""
 
+import queue
 import random
 import threading
 import time
@@ -191,3 +192,53 @@ def test_a_thread_that_arrives_after_its_recorded_timeout_is_rejected(app, monke
 
     with app.worker(), pytest.raises(RunFailed, match="'pay' without its recorded timeout"):
         buy.call_sync()
+
+
+def _ends_in_time(pool, how, work):
+    if how == "join":
+        (thread := threading.Thread(target=work)).start()
+        thread.join(0.2)
+        ended = not thread.is_alive()
+        pool.submit(thread.join)
+        return ended
+    results, finished = queue.Queue(), threading.Event()
+    job = pool.submit(lambda: (results.put(work()), finished.set()))
+    if how == "event":
+        return finished.wait(0.2)
+    if how == "queue":
+        with suppress(queue.Empty):
+            return results.get(timeout=0.2) is None
+        return False
+    polls = 1 if how == "done" else 20
+    return any(time.sleep(0.2 / polls) or job.done() for _ in range(polls))
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("seed", range(4))
+@pytest.mark.parametrize("how", ["queue", "event", "join", "done", "loop"])
+def test_generated_waits_of_every_kind_pay_once(app, how, seed):
+    print(f"seed {seed}")
+    paid, passes = [], []
+
+    @app.task(backoff=0)
+    def buy(run: SyncRun):
+        passes.append(chosen := [])
+
+        def quote(item):
+            draw = random.Random(f"{seed} {item} {len(passes)}")
+            time.sleep(draw.choice([0, 0, 0.5]))
+            run.step(f"quote-{item}", time.sleep, draw.choice([0, 0, 0.5]))
+
+        def purchase(item):
+            payee = "ann" if _ends_in_time(pool, how, lambda: quote(item)) else "bob"
+            chosen.append(key := f"pay-{item}-{payee}")
+            run.effect(key, lambda _: paid.append(key))
+
+        with futures.ThreadPoolExecutor(8) as pool:
+            list((pool.map if seed % 2 else map)(purchase, range(4)))
+        if len(passes) < 3:
+            raise RetryAfter(0)
+        return sorted(chosen)
+
+    with app.worker():
+        assert buy.call_sync() == sorted(paid)

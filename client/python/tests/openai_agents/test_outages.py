@@ -18,7 +18,7 @@ from caxton import EffectFailed, EffectUnknown, RunFailed, current_run
 from caxton.openai_agents import Agent, CaxtonRunner
 from openai_agents.support import long
 
-SHAPES = ["plain", "step", "effect", "wrapped", "fallback", "gather", "group"]
+SHAPES = ["plain", "step", "effect", "wrapped", "fallback", "gather", "group", "child"]
 SEEDS = [0, *(pytest.param(seed, marks=long) for seed in range(1, 28))]
 
 
@@ -43,6 +43,8 @@ def test_each_tool_pays_once_after_an_outage(app, seed):
             run = current_run()
             if shape == "plain":
                 return await send()
+            if shape == "child":
+                return await run.call("card", child)
             if shape == "step":
                 return await run.step("card", send, tries=1)
             if shape in ("gather", "group"):
@@ -59,6 +61,10 @@ def test_each_tool_pays_once_after_an_outage(app, seed):
                 if shape == "wrapped":
                     raise ValueError("unpaid") from failure
                 raise
+
+        @app.task(name=f"pay-{name}")
+        async def child(run):
+            return await run.effect("card", send, tries=1)
 
         async def mail(call):
             if down:

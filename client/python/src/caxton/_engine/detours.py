@@ -4,6 +4,7 @@ import asyncio
 import itertools
 import json
 from collections.abc import Callable
+from concurrent.futures import Future
 from contextvars import Context, copy_context
 from functools import cached_property
 from typing import Any
@@ -11,9 +12,11 @@ from typing import Any
 from caxton._engine import places
 from caxton._engine.history import VOID
 from caxton._engine.invocation import Invocation
+from caxton._engine.markers import record_unordered
 from caxton._engine.operations import start_local, start_remote
 from caxton._engine.pauses import admit
 from caxton._engine.places import Detour, Expiry
+from caxton._engine.polls import Polls
 from caxton._engine.results import write
 from caxton._engine.scope import Operation, Scope, Waiter
 from caxton._engine.thread_hooks import has_branches
@@ -41,6 +44,7 @@ class Detours:
     """A replay ends a timer without waiting if it is certain which entry is that timer's."""
 
     _recorded = 0
+    _polls: Polls | None = None
     _last_timeout = ""
     # The turn that the last timer began, and how many timers in a row led to it.
     _chain = (0, 0)
@@ -64,6 +68,8 @@ class Detours:
             self._replayed[detour.name] = detour
 
     def began(self, key: str) -> None:
+        if self._polls:
+            self._polls.record()
         if has_branches.get() and self._scope.queue.is_replay:
             self._branch_continued(key)
         around = places.reach(key)
@@ -177,10 +183,17 @@ class Detours:
         return [each for each in begun if _PREFIX not in each.key]
 
     def _withdraw(self, key: str) -> None:
-        # The entry counts as nested, so no replay waits for the code to begin it.
-        origin = pb.Origin(turn=1, scope_length=len(key))
-        item = pb.RunItem(key=key + VOID, origin=origin, step={"value": True})
-        self._live.scheduler.exchange.queue(item)
+        record_unordered(self._live.scheduler.exchange, key + VOID)
+
+    def watch_polls(self, future: Future[Any], job: places.Place) -> None:
+        if self._can_record():
+            with self._live.lock:
+                self._polls = self._polls or Polls(self._live)
+            self._polls.watch(future, job)
+
+    def share_polls(self) -> None:
+        if self._polls:
+            self._polls.share()
 
     def branch_expired(self, expiry: Expiry) -> bool:
         """Returns whether the wait has got its result after all."""

@@ -10,6 +10,7 @@ from caxton._engine.scheduler import Scheduler
 from caxton._engine.scope import Operation, Scope, current_scope
 from caxton._engine.substitutions import SubstitutionGuard
 from caxton._engine.thread_hooks import has_branches, starter
+from caxton._engine.thread_keys import other_owner, owning_call
 from caxton._log import log
 from caxton._protocol import pb
 from caxton.errors import FinalFailure, RetryAfter
@@ -35,17 +36,14 @@ class DivergenceGuard:
             self._substitutions.began(operation)
 
     def check_owner(self, key: str) -> None:
-        """A call's threads use the handler's keys, and a replay skips the calls that have ended."""
-        context = None if current_scope.get() else starter()
-        scope = context.get(current_scope) if context else None
-        if not scope or scope.history is not self._history or scope.returned or not scope.owner:
+        if not (call := owning_call(self._history)):
             return
-        call = scope.owner
-        while call.scope.owner:
-            call = call.scope.owner
+        outer = call
+        while outer.scope.owner:
+            outer = outer.scope.owner
         if not self._history.entries[key].origin.inserted_at:
-            self._root.queue.reinstate(call)
-        if owner := self._history.earlier_owner(key, call.key, call.origin.turn):
+            self._root.queue.reinstate(outer)
+        if owner := other_owner(self._history, key, call):
             self._reject(
                 FinalFailure(
                     f"key '{key}' is used twice, by threads of '{owner}' and '{call.key}'. "

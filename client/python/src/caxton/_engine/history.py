@@ -121,21 +121,6 @@ class History:
             for entry in self.begun_in(key + "/")
         )
 
-    def earlier_owner(self, key: str, call: str, turn: int) -> str:
-        """Returns a call during which `key` ended, and which ended before `call` began."""
-        if own := self.entries.get(call):
-            turn = min(turn, own.origin.turn)
-        outcome = self.entries[key].outcome
-        for each in self.begun_in("") if 0 < outcome < turn else ():
-            has_code = each.kind in (pb.ENTRY_KIND_STEP, pb.ENTRY_KIND_EFFECT)
-            if (
-                has_code
-                and each.key in self.reached
-                and each.origin.turn <= outcome < each.outcome < turn
-            ):
-                return str(each.key)
-        return ""
-
     def has_unreached(self, prefix: str) -> bool:
         """Whether the entries without a turn show that an earlier pass got further."""
         return any(

@@ -25,6 +25,8 @@ from caxton._engine.scheduler import Scheduler
 from caxton._engine.scope import Operation, Scope, Waiter, current_scope
 from caxton._engine.suspension import Host
 from caxton._engine.thread_hooks import starter, watch_threads
+from caxton._engine.thread_keys import owner_mark, owning_call
+from caxton._engine.wait_hooks import watch_waits
 from caxton._engine.witnesses import Witness, note_action
 from caxton._log import log
 from caxton._protocol import Message, pb
@@ -49,6 +51,7 @@ class _Entered(list[Token[Any]]):
 class Invocation:
     def __init__(self, agent: Agent, subject: Message, grant: Message, host: Host) -> None:
         watch_threads()
+        watch_waits()
         self.agent = agent
         self.grant = grant
         # The user's function, whose closure outlives this pass.
@@ -374,6 +377,8 @@ class Invocation:
             if (started := branch_site.get()) or current_scope.get() is not scope:
                 operation.origin.site = call_site()
                 operation.origin.site_is_complete = bool(started)
+                if call := owning_call(self.history):
+                    operation.origin.owner = owner_mark(call.key)
             if outer := scope.owner and scope.owner.origin:
                 operation.origin.outer_turn = outer.outer_turn or outer.turn
             elif scope.framework:

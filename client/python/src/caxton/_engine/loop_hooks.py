@@ -8,13 +8,13 @@ import asyncio
 import gc
 import math
 import threading
-from concurrent.futures import Executor
+from concurrent.futures import Executor, Future
 from contextvars import Context, ContextVar
 from functools import partial
 from typing import Any, Protocol
 
 from caxton._engine.call_sites import branch_site, call_site
-from caxton._engine.places import Detour, Expiry, fork, place
+from caxton._engine.places import Detour, Expiry, Place, fork, place
 from caxton._engine.task_order import NumberedTask, order_sets
 from caxton._engine.wake_order import ConditionWait, Threads
 from caxton._runtime import Promise
@@ -28,6 +28,8 @@ class Recorder(Protocol):
     def began(self, key: str) -> None: ...
     def thread_expired(self, expiry: Expiry) -> bool: ...
     def branch_expired(self, expiry: Expiry) -> bool: ...
+    def watch_polls(self, future: Future[Any], job: Place) -> None: ...
+    def share_polls(self) -> None: ...
 
 
 class Watcher(Threads, Protocol):

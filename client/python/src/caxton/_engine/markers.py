@@ -9,10 +9,16 @@ from caxton._engine.scope import Scope
 from caxton._protocol import pb
 
 
-def record_passed(exchange: Exchange, key: str, changed_at: int) -> None:
+def record_unordered(
+    exchange: Exchange, key: str, result: bytes = b"", changed_at: int = 0
+) -> None:
     # The entry counts as nested, so it has no place in the order.
     origin = pb.Origin(turn=1, scope_length=len(key), inserted_at=changed_at)
-    exchange.queue(pb.RunItem(key=key, origin=origin, step={"value": True, "result": b"0"}))
+    exchange.queue(pb.RunItem(key=key, origin=origin, step={"value": True, "result": result}))
+
+
+def record_passed(exchange: Exchange, key: str, changed_at: int) -> None:
+    record_unordered(exchange, key, b"0", changed_at)
 
 
 def is_passed(exchange: Exchange, scope: Scope, key: str) -> bool:

@@ -17,6 +17,7 @@ from agents.tool_context import ToolContext
 
 from caxton._agent_context.values import freeze, thaw
 from caxton._agent_keys import AgentRun
+from caxton._engine.doubt import in_tool
 from caxton._engine.loop_hooks import own_executor
 from caxton._engine.witnesses import witnesses
 from caxton._log import describe, log
@@ -86,7 +87,7 @@ def recorded_tool(tool: Tool) -> Tool:
     async def invoke(context: ToolContext[Any], arguments: str) -> Any:
         state = running()
         try:
-            with setting(witnesses, state.follows):
+            with setting(witnesses, state.follows), setting(in_tool, True):
                 return await _invoke(state, tool, context, arguments)
         finally:
             if state.run._live.ended.done:

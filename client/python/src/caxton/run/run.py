@@ -10,18 +10,18 @@ from typing import TYPE_CHECKING, Any, TypeVar, overload
 from uuid import UUID, uuid4
 
 from caxton._engine import markers, spans, steps, waits
+from caxton._engine.doubt import child_failure
 from caxton._engine.effects import Effect
 from caxton._engine.invocation import current_invocation
 from caxton._engine.keys import escape
 from caxton._engine.operations import Work, call_local, observe, start_local, start_remote
-from caxton._engine.results import failed
 from caxton._engine.scope import Operation
 from caxton._engine.unwinding import wait_for_tools
 from caxton._protocol import Message, pb
 from caxton._runtime import is_blocking
 from caxton._time import Duration, from_wall, millis, to_wall
 from caxton.charge import Charge, _messages
-from caxton.errors import ChildFailed, FinalFailure, InvalidSignal, PayloadError, SignalTimeout
+from caxton.errors import FinalFailure, InvalidSignal, PayloadError, SignalTimeout
 from caxton.run.context import RunContext
 from caxton.run.held_keys import find_deadlock
 from caxton.run.options import EffectOptions, StepOptions, tries_for
@@ -420,7 +420,7 @@ class Run(RunContext):
     ) -> Pending[T]:
         async def outcome(entry: Message, data: bytes) -> T:
             if entry.state == pb.EFFECT_STATE_FAILED:
-                raise failed(ChildFailed, entry)
+                raise child_failure(self._live, entry)
             result: T = await waits.decode_once(
                 self._live, entry.key, data, function._output_type, f"the result of '{entry.key}'"
             )

@@ -12,6 +12,7 @@ from typing import Any
 from langchain_core.runnables import RunnableConfig
 from langgraph.errors import GraphBubbleUp, GraphInterrupt
 
+from caxton._engine.doubt import in_tool
 from caxton._engine.keys import KeySpace
 from caxton._engine.loop_hooks import own_executor
 from caxton._engine.scope import Operation
@@ -145,10 +146,16 @@ class Execution:
         if isinstance(error, Exception | HandlerExit) and not task.is_call and not is_blocking():
             keys = {error.key} if isinstance(error, OperationFailed) else set()
             self._fatal |= keys
+            together = parent.failed_keys.setdefault(task.namespace, set())
+            together.update(keys, vars(error).get("_nested", ()))
             try:
                 await self._let_finish(parent, f"'{task.name}' failed with {describe(error)}")
             finally:
                 self._fatal -= keys
+                parent.failed_keys.pop(task.namespace, None)
+                # LangGraph raises only one of the failures, but a resume must retry them all.
+                if keys:
+                    vars(error)["_nested"] = sorted(together - keys)
 
     async def run_tool(self, call: Any, execute: Callable[[], Awaitable[Any]]) -> Any:
         parent = current_node.get()
@@ -174,6 +181,7 @@ class Execution:
         callers_round = parent.round()
         parent.children.add(node)
         own, pool = current_node.set(node), own_executor.set(self._pool)
+        tool = in_tool.set(in_tool.get() or node.owner is not node)
         try:
             yield
         except GraphInterrupt as stop:
@@ -181,6 +189,7 @@ class Execution:
                 callers_round.raised.update((each.id, each) for each in stop.args[0])
             raise
         finally:
+            in_tool.reset(tool)
             own_executor.reset(pool)
             current_node.reset(own)
             parent.children.discard(node)

@@ -73,6 +73,8 @@ class Node:
         self.tools: dict[UUID, asyncio.Task[Any] | None] = {}
         # For each graph that it invokes, LangGraph's number of the step that counts as 0.
         self.first_steps: dict[str, int] = {}
+        # For each such graph, the operations whose failures have ended nodes of its current step.
+        self.failed_keys: dict[str, set[str]] = {}
         self._round = Round(f"node-{key[:12]}/", 1)
 
     @property

@@ -1,0 +1,108 @@
+"""Orders the waits of a handler's threads, and reports the ones whose time is up."""
+
+import queue
+import sys
+import threading
+from concurrent.futures import Future
+from functools import cache, wraps
+from typing import Any, cast
+
+from caxton._engine.loop_hooks import Watcher, current_activity
+from caxton._engine.places import Expiry, fork_thread
+from caxton._engine.thread_hooks import handler_context, has_branches, starter, submitter
+from caxton._engine.wake_order import ConditionWait
+
+
+@cache
+def watch_waits() -> None:
+    plain_wait, plain_join = threading.Condition.wait, threading.Thread.join
+
+    def wait_in_order(condition: threading.Condition, timeout: float | None) -> bool:
+        owner = current_activity.get()
+        if not owner and (context := starter()):
+            owner = context.get(current_activity)
+            # A library's background thread is not part of the handler.
+            owner = owner if owner and (submitter.get() or owner.has_calling_thread()) else None
+        if owner and owner.is_reader():
+            ordered = owner.conditions[threading.get_ident()] = ConditionWait(condition, owner)
+            try:
+                if plain_wait(cast(threading.Condition, ordered), timeout):
+                    owner.watch_thread()
+                    return True
+            finally:
+                del owner.conditions[threading.get_ident()]
+                ordered.finish()
+            return False
+        return plain_wait(condition, timeout)
+
+    @wraps(plain_wait)
+    def wait(condition: threading.Condition, timeout: float | None = None) -> bool:
+        """Futures, events, queues and semaphores all wait here."""
+        if wait_in_order(condition, timeout):
+            return True
+        if not timeout or not (activity := _handlers_activity()):
+            return False
+        frame = sys._getframe(1)
+        owner = frame.f_locals.get("self")
+        is_event = isinstance(owner, threading.Event)
+        is_get = isinstance(owner, queue.Queue) and frame.f_code.co_name == "get"
+        caller = (is_event and frame.f_back) or frame
+
+        def longer(seconds: float) -> bool:
+            # A notification is lost if it arrives just as a wait expires.
+            return _is_ready(owner, is_get) or wait_in_order(condition, seconds)
+
+        several = (
+            caller.f_code.co_name == "as_completed" and len(caller.f_locals.get("pending", ())) > 1
+        )
+        expiry = Expiry(condition, max(timeout, 0), longer, extensible=not several)
+        # Other waits may be those of a limiter, which differ from pass to pass.
+        joins = is_event or is_get or caller.f_globals.get("__name__") == Future.__module__
+        return _expired(activity, expiry, joins, owner)
+
+    @wraps(plain_join)
+    def join(thread: threading.Thread, timeout: float | None = None) -> None:
+        def longer(seconds: float | None) -> bool:
+            plain_join(thread, seconds)
+            return not thread.is_alive()
+
+        if longer(timeout) or not timeout or not (activity := _handlers_activity()):
+            return
+        if thread in activity.started:
+            condition = threading.Condition()
+            with condition:
+                _expired(activity, Expiry(condition, max(timeout, 0), longer, True), True, thread)
+
+    threading.Condition.wait = wait  # type: ignore[method-assign, assignment]
+    threading.Thread.join = join  # type: ignore[method-assign, assignment]
+
+
+def _handlers_activity() -> Watcher | None:
+    context = handler_context()
+    activity = context.get(current_activity) if context else None
+    return activity if activity and not activity.in_call else None
+
+
+def _is_ready(awaited: Any, is_get: bool = False) -> bool:
+    if isinstance(awaited, threading.Event):
+        return awaited.is_set()
+    if isinstance(awaited, threading.Thread):
+        return not awaited.is_alive()
+    return Future.done(awaited) if isinstance(awaited, Future) else is_get and awaited._qsize() > 0
+
+
+def _expired(activity: Watcher, expiry: Expiry, joins: bool, awaited: object) -> bool:
+    """Returns whether the wait has got its result after all."""
+    if not (detours := activity.detours):
+        return False
+    if current_activity.get():
+        return detours.thread_expired(expiry)
+    if not (joins and has_branches.get() and activity.is_reader()):
+        return False
+    if detours.branch_expired(expiry):
+        return True
+    is_job = isinstance(awaited, Future | threading.Thread)
+    if is_job and not _is_ready(awaited) and not hasattr(awaited, "_caxton_expired"):
+        # Waiting for one job after another is no polling, so each gets a place.
+        cast(Any, awaited)._caxton_expired = fork_thread()
+    return False

@@ -1,0 +1,59 @@
+"""One resume repairs the parallel nodes of a graph, in whatever order they ended."""
+
+import asyncio
+import random
+import re
+import time
+
+import pytest
+from test_langgraph_serving import parallel
+
+from caxton import EffectFailed, RunFailed, current_run
+from caxton.langgraph import serve_graph
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("seed", range(12))
+def test_each_node_pays_once_after_an_outage(app, seed):
+    print(f"seed {seed}")
+    rng, paid, names = random.Random(seed), [], "abcdef"
+    down = set(rng.sample(names, rng.randint(1, 3)))
+
+    def node(name):
+        delay, falls_back = rng.choice([0, 1, 2]), seed % 3 == 2 and name != min(down)
+
+        def send(call):
+            time.sleep(0.5)
+            if name in down:
+                raise ConnectionRefusedError
+            paid.append(name)
+
+        def pay(state):
+            run = current_run().sync
+            run.step("quote", time.sleep, delay)
+            try:
+                run.effect("pay", send)
+            except EffectFailed:
+                if not falls_back:
+                    raise
+                run.effect("bank", lambda call: paid.append(name))
+
+        async def pay_async(state):
+            await asyncio.to_thread(pay, state)
+
+        return pay if seed % 2 else pay_async
+
+    served = serve_graph(app, parallel(**{n: node(n) for n in names}).compile(), name="g")
+    with app.worker():
+        with pytest.raises(RunFailed):
+            (handle := served.submit_sync({"items": []})).result_sync(30)
+        down.clear()
+        handle.resume_sync()
+        try:
+            handle.result_sync(30)
+        except RunFailed as kept:
+            # Another node's fallback may be a reaction, so an operator must decide.
+            assert seed % 3 == 2
+            handle.resume_sync(retry=re.findall(r"'(\S+)' failed", str(kept)))
+            handle.result_sync(30)
+    assert sorted(paid) == [*names]
