@@ -294,6 +294,8 @@ final class NodeFaults {
     Path snapshots = node.dataDir().resolve("snapshots");
     Files.move(snapshots, disk.mount().resolve("moved"));
     Files.createFile(snapshots);
+    // A node without a new record may skip the snapshot.
+    cli("task", "submit", "x", "--delay=30d");
     // Not waited for: it is answered only when a snapshot is durable.
     client.cluster().node(node.addresses().client()).takeSnapshot();
   }
