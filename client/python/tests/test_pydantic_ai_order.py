@@ -199,3 +199,13 @@ def test_edited_prompts_keep_their_answers_unless_they_have_also_moved(app, seed
             passes(app, body)
     else:
         assert passes(app, body) == [{name: f"Pay {name}" for name in names}] * 2
+
+
+def test_a_status_that_another_run_once_had_is_no_move(app):
+    writer, before = durable(scripted([])), ["ann: in transit", "bob: out for delivery"]
+
+    async def body(run, replay):
+        prompts = ["ann: out for delivery", "bob: delivered"] if replay else before
+        return [await answer(writer, each) for each in prompts]
+
+    assert passes(app, body) == [before] * 2

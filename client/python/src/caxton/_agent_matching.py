@@ -136,7 +136,8 @@ class RunMatcher:
         if not unchanged and self._moves.is_moved(number, words):
             problem = (
                 f"a replay gave the runs of agent '{self._name}' other prompts in another order, "
-                "which would swap their results. Restore the order, and resume the run"
+                "which may swap their results. Put the change behind run.version, "
+                "and resume the run"
             )
             raise live.fail(FinalFailure(problem))
 

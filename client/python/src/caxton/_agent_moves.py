@@ -11,14 +11,18 @@ from collections.abc import Mapping
 _WORD = re.compile(r"\\[nrt]|\d{4}-\d\d-\d\d|(\w+)")
 # A record keeps this many words from each end of its input.
 _KEPT = 32
+# Only so much is read from each end, because an input may contain files.
+_CHARACTERS = 8192
 # A word in more records than this identifies none of them.
 _OWNERS_MAX = 8
-# Marks a small number, which counts half because it may be the run's position.
+# Marks a small number, which counts little because it may be the run's position.
 _WEAK = "#"
 
 
 def words_of(text: str) -> list[str]:
     """Returns checksums of the distinct words, apart from dates."""
+    if len(text) > 2 * _CHARACTERS:
+        text = f"{text[:_CHARACTERS]} {text[-_CHARACTERS:]}"
     return [
         f"{_WEAK * (word.isdigit() and len(word) < 4)}{zlib.crc32(word.encode()) >> 8:x}"
         for word in dict.fromkeys(_WORD.findall(text))
@@ -48,7 +52,8 @@ class Moves:
         shares = {n: weight / self._totals[n] for n, weight in self._weights(words).items()}
         own = self._taken[number] = shares.pop(number, 0)
         for other, share in shares.items():
-            if share >= 0.5 and share > own:
+            # A changed status can bring some words of another record, but leaves some of its own.
+            if share > max(own, 0.9 if own > 0.1 else 0.45):
                 self._rivals[other] = max(share, self._rivals.get(other, 0))
         return any(self._rivals.get(n, 0) > self._taken.get(n, 1) for n in (number, *shares))
 
@@ -56,5 +61,5 @@ class Moves:
         weights: dict[int, int] = defaultdict(int)
         for word in words:
             for number in self._owners.get(word, ()):
-                weights[number] += 1 if word.startswith(_WEAK) else 2
+                weights[number] += 1 if word.startswith(_WEAK) else 100
         return weights

@@ -9,7 +9,7 @@ export function doubtOf(scope: Scope, entry: Entry | undefined, cause: Error): E
   for (let call = scope.owner; call && entry?.inDoubt; call = call.scope.owner)
     if (call.kind === pb.EntryKind.EFFECT)
       return new FinalFailure(
-        `child '${entry.key}' failed with an unknown outcome, so its caller may have acted. Resume this run when the cause is fixed: ${entry.failure}`,
+        `child '${entry.key}' failed with an unknown outcome, so its caller may have acted. Fix the cause, or use 'caxton effect settle' on ${entry.childId}, and resume this run: ${entry.failure}`,
         { cause },
       );
   return undefined;

@@ -103,7 +103,7 @@ export async function identify(
     if (!(start && same(start)) && starts.moves.isMoved(number, text))
       throw live.fail(
         new FinalFailure(
-          `a replay gave the calls of '${scope.prefix}${name}' other prompts in another order, which would swap their results. Restore the order, and resume the run`,
+          `a replay gave the calls of '${scope.prefix}${name}' other prompts in another order, which may swap their results. Put the change behind run.version, and resume the run`,
         ),
         scope,
       );

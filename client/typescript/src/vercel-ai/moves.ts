@@ -7,11 +7,17 @@ const WORD = /\\[nrt]|\d{4}-\d\d-\d\dT?|\d\d:\d\d:[\d.]+|(\w+|\p{L})/gu;
 const KEPT = 32;
 /** A word in more records than this identifies none of them. */
 const OWNERS_MAX = 8;
-/** Marks a small number, which counts half because it may be the call's position. */
+/** Marks a small number, which counts little because it may be the call's position. */
 const WEAK = "#";
 
+/** Only so much is read from each end, because a request may contain files. */
+const CHARACTERS = 8192;
+
+const ends = (text: string): string =>
+  text.length > 2 * CHARACTERS ? `${text.slice(0, CHARACTERS)} ${text.slice(-CHARACTERS)}` : text;
+
 const wordsOf = (text: string): string[] => [
-  ...new Set([...text.matchAll(WORD)].flatMap((match) => match[1] ?? [])),
+  ...new Set([...ends(text).matchAll(WORD)].flatMap((match) => match[1] ?? [])),
 ];
 
 const checksum = (word: string): string =>
@@ -46,9 +52,10 @@ export class Moves {
     const share = (n: number) => (weights.get(n) ?? 0) / (this.#totals.get(n) ?? 1);
     const rival = (n: number) => this.#rivals.get(n) ?? 0;
     this.#taken.set(number, share(number));
+    // A changed status can bring some words of another record, but leaves some of its own.
+    const needed = Math.max(share(number), share(number) > 0.1 ? 0.9 : 0.45);
     for (const other of weights.keys())
-      if (share(other) >= 0.5 && share(other) > share(number))
-        this.#rivals.set(other, Math.max(share(other), rival(other)));
+      if (share(other) > needed) this.#rivals.set(other, Math.max(share(other), rival(other)));
     return [number, ...weights.keys()].some((n) => rival(n) > (this.#taken.get(n) ?? 1));
   }
 
@@ -56,7 +63,7 @@ export class Moves {
     const weights = new Map<number, number>();
     for (const word of words)
       for (const number of this.#owners.get(word) ?? [])
-        weights.set(number, (weights.get(number) ?? 0) + (word.startsWith(WEAK) ? 1 : 2));
+        weights.set(number, (weights.get(number) ?? 0) + (word.startsWith(WEAK) ? 1 : 100));
     return weights;
   }
 }

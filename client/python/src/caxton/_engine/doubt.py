@@ -23,7 +23,8 @@ def child_failure(live: Invocation, entry: Message) -> BaseException:
         return failure
     doubt = FinalFailure(
         f"child '{entry.key}' failed with an unknown outcome, so its caller may have acted. "
-        f"Resume this run when the cause is fixed: {entry.failure}"
+        f"Fix the cause, or use 'caxton effect settle' on {entry.child_id}, and resume this run: "
+        f"{entry.failure}"
     )
     doubt.__cause__ = failure
     if effect:

@@ -1,11 +1,16 @@
 """Gives a thread that asks whether its job is done the same answers in every pass."""
 
 import json
+import linecache
+import sys
 import threading
 import time
 import weakref
+import zlib
+from collections import Counter
 from concurrent.futures import Future
-from dataclasses import dataclass
+from dataclasses import dataclass, field
+from types import FrameType
 from typing import Any
 
 from caxton._engine.invocation import Invocation
@@ -17,19 +22,53 @@ from caxton.errors import FinalFailure
 _PREFIX = "caxton-timer-poll-"
 _ENTRIES_MAX = 1000
 # A replay shortens a longer loop that ended with the job.
-_IN_A_ROW_MAX = 8
+_LOOP_SECONDS = 5
 _WAIT_SECONDS, _POLL_SECONDS = 60, 0.005
 _FULL = "run %s calls Future.done() too often to record the answers. Use concurrent.futures.wait"
 
+# For each series, how often the answer was False, and whether True followed.
+_Answers = dict[str, tuple[int, bool]]
+
 
 @dataclass
-class _Answers:
-    # How often the answer was False, and whether True followed.
-    pending: int = 0
+class _Series:
+    """The questions about one job that one line asks between two operations of its thread."""
+
+    name: str
+    asked: int = 0
+    begun: float = field(default_factory=time.monotonic)
+
+
+@dataclass
+class _Job:
+    polls: "weakref.ref[Polls]"
+    path: tuple[int, ...]
+    asker: object
     done: bool = False
-    # The asking thread's last operation, and its questions since then.
-    after: str = ""
-    in_a_row: int = 0
+    known: dict[object, _Series] = field(default_factory=dict)
+    counts: Counter[str] = field(default_factory=Counter)
+
+    def series(self, caller: FrameType) -> _Series:
+        known, counts = self.known, self.counts
+        line = caller.f_code.co_filename, caller.f_lineno
+        if (where := (line, place.get().after)) not in known:
+            # Unlike its number, the text of a line survives most changes to the code.
+            text = linecache.getline(*line).strip()
+            counts[text] += 1
+            name = ".".join(map(str, self.path))
+            known[where] = _Series(f"{name}-{zlib.crc32(text.encode()):x}-{counts[text]}")
+        return known[where]
+
+
+class _PolledFuture(Future[Any]):
+    _caxton_job: _Job
+
+    def done(self) -> bool:
+        job = self._caxton_job
+        if not job.done and job.asker == _asker() and (polls := job.polls()):
+            job.done = polls.answer(self, job.series(sys._getframe(1)))
+            return job.done
+        return super().done()
 
 
 class Polls:
@@ -37,61 +76,61 @@ class Polls:
 
     def __init__(self, live: Invocation) -> None:
         self._live, self._entries = live, 0
-        self._recorded: dict[str, tuple[int, bool]] = {}
+        self._recorded: _Answers = {}
         while entry := live.history.entries.get(f"{_PREFIX}{self._entries}"):
             self._recorded.update(json.loads(entry.result))
             self._entries += 1
         # The new answers that only one branch knows, and those that it may have passed on.
-        self._private: dict[tuple[int, ...], dict[str, tuple[int, bool]]] = {}
-        self._shared: dict[str, tuple[int, bool]] = {}
+        self._private: dict[object, _Answers] = {}
+        self._shared: _Answers = {}
+        # The series that this pass has recorded, and that only steps have followed.
+        self._revocable: set[str] = set()
 
-    def watch(self, future: Future[Any], job: Place) -> None:
-        asker, answers = (threading.get_ident(), _branch()), _Answers()
-        polls, name = weakref.ref(self), ".".join(map(str, job.thread[:-1]))
-
-        def done() -> bool:
-            own = polls()
-            if own and not answers.done and asker == (threading.get_ident(), _branch()):
-                return own._answer(future, name, answers)
-            return Future.done(future)
-
-        future.done = done  # type: ignore[method-assign]
+    def watch(self, future: Any, job: Place) -> None:
+        if type(future) is Future:
+            vars(future)["_caxton_job"] = _Job(weakref.ref(self), job.thread[:-1], _asker())
+            future.__class__ = _PolledFuture
 
     def share(self) -> None:
         if self._private:
             with self._live.lock:
-                self._shared |= self._private.pop(_branch(), {})
+                self._shared |= self._private.pop(_asker(), {})
 
-    def record(self) -> None:
+    def began(self, passive: bool) -> None:
         self.share()
-        if self._shared:
-            if self._entries < _ENTRIES_MAX:
-                key, result = f"{_PREFIX}{self._entries}", json.dumps(self._shared).encode()
-                record_unordered(self._live.scheduler.exchange, key, result)
-            elif self._entries == _ENTRIES_MAX:
-                log.warning(_FULL, self._live.grant.task_id)
-            self._shared, self._entries = {}, self._entries + 1
+        self._revocable.update(n for n in self._shared if not any(self._recorded.get(n, ())))
+        if not passive:
+            self._revocable.clear()
+        self._record(self._shared)
+        self._shared = {}
 
-    def _answer(self, future: Future[Any], name: str, answers: _Answers) -> bool:
+    def withdraw(self) -> None:
+        self._record(dict.fromkeys(self._revocable, (0, False)))
+
+    def _record(self, answers: _Answers) -> None:
+        if answers and self._entries < _ENTRIES_MAX:
+            key, result = f"{_PREFIX}{self._entries}", json.dumps(answers).encode()
+            record_unordered(self._live.scheduler.exchange, key, result)
+        elif answers and self._entries == _ENTRIES_MAX:
+            log.warning(_FULL, self._live.grant.task_id)
+        self._entries += bool(answers)
+
+    def answer(self, future: Future[Any], series: _Series) -> bool:
         live = self._live
         if live.scope().owner or live.ended.done or live.root.returned:
             return Future.done(future)
-        pending, done = self._recorded.get(name, (0, False))
-        after = place.get().after
-        answers.in_a_row = answers.in_a_row + 1 if answers.after == after else 1
-        answers.after = after
-        if answers.pending < pending:
-            answers.done = done and answers.in_a_row > _IN_A_ROW_MAX and Future.done(future)
-        else:
-            if done:
-                self._wait_for(future)
-            answers.done = Future.done(future)
-            if not done:
-                with live.lock:
-                    own = self._private.setdefault(_branch(), {})
-                    own[name] = answers.pending + (not answers.done), answers.done
-        answers.pending += not answers.done
-        return answers.done
+        pending, done = self._recorded.get(series.name, (0, False))
+        series.asked += 1
+        # A loop that gave up at a deadline may now ask more often.
+        if series.asked <= (pending if done else 2 * pending - 1):
+            return done and time.monotonic() > series.begun + _LOOP_SECONDS and Future.done(future)
+        if done:
+            self._wait_for(future)
+            return True
+        done = Future.done(future)
+        with live.lock:
+            self._private.setdefault(_asker(), {})[series.name] = series.asked - done, done
+        return done
 
     def _wait_for(self, future: Future[Any]) -> None:
         deadline = time.monotonic() + _WAIT_SECONDS
@@ -106,5 +145,5 @@ class Polls:
             time.sleep(_POLL_SECONDS)
 
 
-def _branch() -> tuple[int, ...]:
-    return place.get().thread[:-1]
+def _asker() -> object:
+    return threading.get_ident(), place.get().thread[:-1]

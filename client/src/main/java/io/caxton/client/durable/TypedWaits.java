@@ -90,8 +90,10 @@ record TypedWaits(TaskContext task, LiveRun run, Codec codec, String prefix) {
           new FinalFailure(
               "child '"
                   + entry.getKey()
-                  + "' failed with an unknown outcome, so its caller may have acted. Resume this"
-                  + " run when the cause is fixed: "
+                  + "' failed with an unknown outcome, so its caller may have acted. Fix the cause,"
+                  + " or use 'caxton effect settle' on "
+                  + entry.getChildId()
+                  + ", and resume this run: "
                   + entry.getFailure(),
               failure));
     }

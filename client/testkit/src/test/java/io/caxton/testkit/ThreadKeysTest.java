@@ -7,9 +7,13 @@ import io.caxton.client.agent.RetryAfter;
 import io.caxton.client.durable.RunHandle;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -46,6 +50,42 @@ class ThreadKeysTest extends WorkflowTestBase {
           }
           return "done";
         });
+  }
+
+  @Test
+  void shouldNotRepeatARunningEffectBecauseAPoolsThreadIsLate() throws Exception {
+    ExecutorService pool = closing(Executors.newSingleThreadExecutor());
+    pool.submit(() -> {}).get();
+    var passes = new AtomicInteger();
+    var handle =
+        start(
+            (run, input) -> {
+              var permit = new CountDownLatch(passes.incrementAndGet() < 3 ? 1 : 0);
+              var ended = new CountDownLatch(1);
+              var mail =
+                  pool.submit(
+                      () -> {
+                        try {
+                          permit.await();
+                          return run.effect("mail", String.class, call -> note("mail"));
+                        } finally {
+                          ended.countDown();
+                        }
+                      });
+              Callable<String> beside =
+                  () -> {
+                    permit.countDown();
+                    ended.await();
+                    return "";
+                  };
+              run.step("first", String.class, beside::call);
+              run.step("second", String.class, () -> "");
+              replayOnce(run);
+              run.effect("pay", String.class, call -> note("pay") + beside.call());
+              return mail.get();
+            });
+    assertThat(handle.result(PATIENCE)).isEqualTo("mail");
+    assertThat(calls).containsExactly("mail", "pay");
   }
 
   @ParameterizedTest

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.caxton.client.durable.RunHandle;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -69,6 +71,36 @@ class TimerChoicesTest extends WorkflowTestBase {
             });
     assertThat(handle.result(REPLAYS)).isEqualTo("ann");
     assertThat(calls).containsExactly("old");
+  }
+
+  @Test
+  void shouldRejectATimeoutThatExpiresAfterTheLastOutcome() {
+    ExecutorService pool = closing(Executors.newVirtualThreadPerTaskExecutor());
+    var permits = new Semaphore(1);
+    var handle =
+        start(
+            (run, input) -> {
+              var quoted = new CountDownLatch(1);
+              var job =
+                  CompletableFuture.supplyAsync(
+                      () -> {
+                        run.step("quote", String.class, () -> "");
+                        quoted.countDown();
+                        permits.acquireUninterruptibly();
+                        return "ann";
+                      },
+                      pool);
+              quoted.await();
+              String payee =
+                  job.completeOnTimeout("bob", calls.isEmpty() ? 30_000 : 10, TimeUnit.MILLISECONDS)
+                      .join();
+              run.effect("pay", String.class, call -> note(payee));
+              replayOnce(run);
+              return payee;
+            });
+    closing((AutoCloseable) () -> permits.release(100));
+    assertThatThrownBy(() -> handle.result(REPLAYS))
+        .hasMessageContaining("gave effect 'pay' other values");
   }
 
   @Test

@@ -168,8 +168,18 @@ final class Activity {
 
   /** Whether a thread sleeps, does I/O or needs a permit, instead of waiting for other threads. */
   boolean isHeldUp() {
-    return outside.keySet().stream()
-        .anyMatch(thread -> thread.isAlive() && !JOIN.matcher(blocker(thread)).find());
+    return outside.keySet().stream().anyMatch(Activity::isHeldUp);
+  }
+
+  private static boolean isHeldUp(Thread thread) {
+    return thread.isAlive() && !JOIN.matcher(blocker(thread)).find();
+  }
+
+  boolean isAnotherHeldUp() {
+    return outside.values().stream()
+        .anyMatch(
+            each ->
+                !each.over && !each.thread.equals(Thread.currentThread()) && isHeldUp(each.thread));
   }
 
   /** Whether a thread waits for a task that it has submitted to an executor. */

@@ -326,8 +326,9 @@ final class Invocation {
                     .formatted(key, Keys.name(recorded), Keys.name(kind))),
             scope);
       }
+      ThreadOwners owners = new ThreadOwners(this);
       if (scope.queue().expected.isLate(key, scope.queue().position)) {
-        replayAgain(scope, key);
+        owners.asRecorded(operation, () -> replayAgain(scope, key));
       }
       if (scope.isRoot()
           && Thread.currentThread().equals(root.main)
@@ -340,7 +341,7 @@ final class Invocation {
                 });
       }
       scheduler.operations.put(key, operation);
-      ThreadOwners owners = new ThreadOwners(this);
+
       operation.mayBeNested =
           ThreadScope.current().in(this).isEmpty() && !owners.candidates().isEmpty();
       scope.queue().add(operation, isReplayed(scope));

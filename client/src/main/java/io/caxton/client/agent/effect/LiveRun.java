@@ -210,18 +210,7 @@ public final class LiveRun implements Run {
   /** Ends the attempt if this thread may work for an effect, whose outcome is then unknown. */
   public void failInsideEffect(RuntimeException why) {
     synchronized (live.lock) {
-      List<Scope> scopes =
-          new ThreadOwners(live)
-              .candidates().stream()
-                  .filter(
-                      scope ->
-                          live.root
-                              .tries()
-                              .anyMatch(
-                                  each ->
-                                      each.kind == EntryKind.ENTRY_KIND_EFFECT
-                                          && encloses(each.inner, scope)))
-                  .toList();
+      List<Scope> scopes = new ThreadOwners(live).insideEffects();
       if (!scopes.isEmpty()) {
         scopes.forEach(scope -> scope.incomplete = true);
         throw fail(why);

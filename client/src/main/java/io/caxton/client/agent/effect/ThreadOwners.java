@@ -1,6 +1,7 @@
 package io.caxton.client.agent.effect;
 
 import io.caxton.client.agent.FinalFailure;
+import io.caxton.v1.EntryKind;
 import io.caxton.v1.Origin;
 import io.caxton.v1.RecordedEffect;
 import java.util.List;
@@ -15,18 +16,9 @@ record ThreadOwners(Invocation live) {
 
   /** The scopes for which the calling thread may work. The caller holds the run's lock. */
   List<Scope> candidates() {
-    ThreadScope thread = ThreadScope.current();
-    Optional<Scope> own =
-        thread
-            .in(live)
-            .or(
-                () ->
-                    Optional.ofNullable(thread.scope().get())
-                        .filter(
-                            creator ->
-                                live.equals(creator.live) && !creator.closed && !creator.isRoot()));
     // If a pool has called a try, the other threads of that pool are its siblings.
-    return own.map(List::of)
+    return creator()
+        .map(List::of)
         .orElseGet(
             () ->
                 live.root
@@ -38,6 +30,51 @@ record ThreadOwners(Invocation live) {
                                 || each.caller.equals(live.root.main))
                     .map(each -> each.inner)
                     .toList());
+  }
+
+  private Optional<Scope> creator() {
+    ThreadScope thread = ThreadScope.current();
+    return thread
+        .in(live)
+        .or(
+            () ->
+                Optional.ofNullable(thread.scope().get())
+                    .filter(scope -> live.equals(scope.live) && !scope.closed && !scope.isRoot()));
+  }
+
+  /** The candidates that are inside an effect. A mere guess counts only inside an agent's tool. */
+  List<Scope> insideEffects() {
+    boolean known = creator().isPresent();
+    List<String> effects =
+        live.root
+            .tries()
+            .filter(
+                each ->
+                    each.kind == EntryKind.ENTRY_KIND_EFFECT
+                        && (known || each.origin.getPredetermined()))
+            .map(each -> each.inner.prefix)
+            .toList();
+    return candidates().stream()
+        .filter(scope -> effects.stream().anyMatch(scope.prefix::startsWith))
+        .toList();
+  }
+
+  /**
+   * If the action ends the attempt, the calls that did not begin this operation can still record.
+   */
+  void asRecorded(Operation operation, Runnable action) {
+    int owner = recorded(operation).getOwner();
+    ThreadScope before = ThreadScope.current();
+    if (owner != UNKNOWN
+        && creator().isEmpty()
+        && candidates().stream().noneMatch(call -> mark(call.prefix) == owner)) {
+      new ThreadScope(live.root, true, false).bind();
+    }
+    try {
+      action.run();
+    } finally {
+      before.bind();
+    }
   }
 
   void began(Operation operation) {

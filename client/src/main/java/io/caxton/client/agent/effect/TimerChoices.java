@@ -62,9 +62,10 @@ final class TimerChoices {
     if (before != null && before != digest) {
       CHANGING.put(live.localId(), true);
     }
-    // A value such as a rotated token may change, so the order must have changed too.
+    // A value such as a rotated token may change, so a thread must have been left behind too.
     boolean timed =
-        effect.scope.queue().isOutOfTurn(effect)
+        (effect.scope.queue().isOutOfTurn(effect)
+                || (effect.origin.getAfterThreads() && effect.scope.activity.isAnotherHeldUp()))
             && (FALLBACK.isInCaller() || live.timedJoins.hasJoined() || DEADLINE.isInCaller());
     return timed && !CHANGING.containsKey(live.localId())
         ? Optional.of(
