@@ -52,6 +52,14 @@ final class HistoryOutline {
       return entry.getOrigin().getSite();
     }
 
+    int turn() {
+      return entry.getOrigin().getTurn();
+    }
+
+    boolean isInserted() {
+      return entry.getOrigin().getInsertedAt() > 0;
+    }
+
     boolean isPredetermined() {
       return entry.getOrigin().getPredetermined();
     }

@@ -149,10 +149,16 @@ final class RepairPlan {
     }
     from = Math.min(from, planOthers(items, batches, fatal.keySet()));
     from = Math.min(from, planUnread(items, fatal.keySet()));
+    int insertedRetry =
+        items.stream()
+            .filter(item -> item.isInserted() && retries(item.key()))
+            .mapToInt(Item::turn)
+            .min()
+            .orElse(Integer.MAX_VALUE);
     for (Item item : items) {
-      if (item.seen() >= from
-          && item.entry().getOrigin().getTurn() > 0
-          && !item.key().endsWith(OMISSION)) {
+      // What new code has added before the failure was only recorded after it.
+      boolean precedes = item.isInserted() && item.turn() <= from && item.turn() < insertedRetry;
+      if (item.seen() >= from && !precedes && item.turn() > 0 && !item.key().endsWith(OMISSION)) {
         followers.add(item.entry());
       }
       // A resumed child runs even if the replay takes another branch, so it must be raised first.

@@ -255,6 +255,21 @@ class RunWaitsTest extends RunFixture {
   }
 
   @Test
+  void shouldKeepThePlaceOfAnEntryThatWasInsertedBeforeARetriedFailure() {
+    RunItem.Builder failed = step("pay", "").setOrigin(Origin.newBuilder().setTurn(1));
+    failed.getStepBuilder().setFailure("broken");
+    send(failed);
+    Origin.Builder inserted = Origin.newBuilder().setInsertedAt(2).setPredetermined(true);
+    send(step("before", "0").setOrigin(inserted.setTurn(1)));
+    send(step("after", "0").setOrigin(inserted.setTurn(2)));
+    kill(grant);
+    redrive("t");
+
+    assertThat(entry("before").getOrigin()).isEqualTo(inserted.setTurn(1).build());
+    assertThat(entry("after").getOrigin().getRepaired()).isTrue();
+  }
+
+  @Test
   void shouldWaitForARedrivenChild() {
     send(child("c", false));
     Grant child = grantChild();
