@@ -149,3 +149,20 @@ def test_an_error_in_the_repeat_of_an_interrupted_tool(app, status):
     with app.worker():
         assert ("422" if status == 422 else "paid") in ask.submit_sync().result_sync(30)
     assert keys == keys[:1] * (2 if status == 422 else 3)
+
+
+def test_a_lost_response_is_repeated_with_the_key_that_the_tool_has_read(app):
+    keys = []
+
+    def pay() -> str:
+        keys.append(current_call().idempotency_key)
+        if len(keys) == 1:
+            raise httpx.ReadError("reset")
+        return "paid"
+
+    @app.task(backoff=0)
+    async def ask(run) -> str:
+        return str(await answer(durable(scripted([], ("pay",)), pay)))
+
+    with app.worker():
+        assert (ask.call_sync(), keys[1:]) == ("paid", keys[:1])

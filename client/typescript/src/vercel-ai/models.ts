@@ -100,6 +100,9 @@ export function durableModel(
         const reply: Reply = streamed
           ? await collect(streamed, parts, (text) => says && run.say(text)).catch(keepText)
           : await model.doGenerate(request);
+        // Other providers may never send a finish reason.
+        if (streamed && /^(openai|azure|anthropic)\./.test(model.provider) && isCutOff(parts))
+          await keepText(new BrokenStream());
         const { usage, providerMetadata } =
           reply.parts?.find((part) => part.type === "finish") ?? reply;
         if (usage) report(call, charges, options.units, { usage, providerMetadata, modelId });
@@ -178,6 +181,22 @@ async function collect(
     parts.push(part);
   }
   return { ...rest, parts };
+}
+
+class BrokenStream extends Error {
+  readonly isRetryable = true;
+
+  constructor() {
+    super("the model's stream ended without a finish reason");
+  }
+}
+
+function isCutOff(parts: Part[]): boolean {
+  const end = parts.find((part) => part.type === "finish");
+  return (
+    !end ||
+    (end.finishReason.unified === "other" && !end.finishReason.raw && !end.usage.outputTokens.total)
+  );
 }
 
 /** Omits the prompt and credentials, and fixes the values that the AI SDK would make up in each pass. */

@@ -80,6 +80,18 @@ cases(0, {
     assert.equal(await handle.result(), "go ");
   },
 
+  async "long: a stream that ends early is requested again"({ call }) {
+    const model = Object.assign(scripted(), { provider: "openai.chat" });
+    const { doStream } = model;
+    model.doStream = () => {
+      model.doStream = doStream;
+      return Promise.resolve({
+        stream: ReadableStream.from([{ type: "text-delta", id: "t", delta: "fi" } as const]),
+      });
+    };
+    assert.equal(await call(() => stream({ model, prompt: "final" }).text), "final");
+  },
+
   async "long: text is live, and a broken stream is taken back"({ submit }) {
     const model = scripted();
     const { doStream } = model;

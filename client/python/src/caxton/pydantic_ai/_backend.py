@@ -55,6 +55,7 @@ def current_call() -> EffectCall:
     """Returns the running tool's call, which has its idempotency key."""
     if (call := _call.get()) is None:
         raise missing_call("current_call() needs an agent with CaxtonDurability, inside a task")
+    vars(call)["_has_key"] = True
     return call
 
 
@@ -90,7 +91,7 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
         return super().bind(replace(operation, cache_identity=_Parameters(operation.result_codec)))
 
     def execution_attempt(self) -> int:
-        return current_call().number
+        return (_call.get() or current_call()).number
 
     async def execute(
         self,

@@ -1,6 +1,7 @@
 package io.caxton.client.langchain4j;
 
 import com.google.common.base.Strings;
+import com.google.common.collect.MapMaker;
 import dev.langchain4j.data.message.AiMessage;
 import dev.langchain4j.exception.UnsupportedFeatureException;
 import dev.langchain4j.model.ModelProvider;
@@ -20,6 +21,9 @@ import dev.langchain4j.model.chat.response.StreamingChatResponseHandler;
 import dev.langchain4j.model.chat.response.StreamingHandle;
 import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.agent.Run;
+import java.io.EOFException;
+import java.io.UncheckedIOException;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -42,6 +46,10 @@ public final class RecordedStreamingModel implements StreamingChatModel {
           return false;
         }
       };
+
+  /** The models that have sent a finish reason. Some providers never do. */
+  private static final Map<StreamingChatModel, Boolean> FINISHING =
+      new MapMaker().weakKeys().makeMap();
 
   private final Run run;
   private final StreamingChatModel model;
@@ -96,7 +104,16 @@ public final class RecordedStreamingModel implements StreamingChatModel {
     } else {
       model.chat(request, options, reader);
     }
-    return reader.read(onText);
+    ChatResponse response = reader.read(onText);
+    if (response.finishReason() != null) {
+      FINISHING.put(model, true);
+    } else if (response.id() != null
+        && response.tokenUsage() == null
+        && FINISHING.containsKey(model)) {
+      throw new UncheckedIOException(
+          new EOFException("the model's stream ended without a finish reason"));
+    }
+    return response;
   }
 
   private static void deliver(ChatResponse response, StreamingChatResponseHandler handler) {

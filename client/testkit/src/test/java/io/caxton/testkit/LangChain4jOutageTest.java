@@ -13,6 +13,7 @@ import dev.langchain4j.model.chat.StreamingChatModel;
 import dev.langchain4j.model.chat.request.ChatRequest;
 import dev.langchain4j.model.chat.response.ChatResponse;
 import dev.langchain4j.model.chat.response.StreamingChatResponseHandler;
+import dev.langchain4j.model.output.FinishReason;
 import dev.langchain4j.service.AiServices;
 import dev.langchain4j.service.TokenStream;
 import dev.langchain4j.service.tool.ToolErrorHandlerResult;
@@ -258,6 +259,36 @@ class LangChain4jOutageTest extends WorkflowTestBase {
                                 pooled ? pool : Runnable::run)
                             .join())),
         "failed with an unknown outcome");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldRepeatAStreamThatLacksItsUsualFinishReason(boolean usual) throws Exception {
+    StreamingChatModel model =
+        new StreamingChatModel() {
+          @Override
+          public void doChat(ChatRequest request, StreamingChatResponseHandler handler) {
+            note("model");
+            handler.onCompleteResponse(
+                ChatResponse.builder()
+                    .id("id")
+                    .aiMessage(AiMessage.from("text"))
+                    .finishReason(usual && calls.size() != 2 ? FinishReason.STOP : null)
+                    .build());
+          }
+        };
+    start(
+            (run, input) -> {
+              Clerk clerk =
+                  AiServices.create(
+                      Clerk.class,
+                      new RecordedStreamingModel(
+                          run.untyped(), "stream", model, EffectPolicy.REPEAT));
+              Stream.of("one", "two").forEach(text -> clerk.stream(text).ignoreErrors().start());
+              return "";
+            })
+        .result(PATIENCE);
+    assertThat(calls).hasSize(usual ? 3 : 2);
   }
 
   private String pay(DurableRun run) {
