@@ -35,10 +35,19 @@ class MailModelTest {
     assertThat(models.stream().mapToLong(model -> model.delivered).sum())
         .isGreaterThan(25L * models.size());
     if (models.size() > 1) {
-      assertThat(models.stream().mapToLong(model -> model.timeouts).sum()).isPositive();
-      assertThat(models.stream().mapToLong(model -> model.moved).sum()).isPositive();
-      assertThat(models.stream().mapToLong(model -> model.redelivered).sum()).isPositive();
+      // Fresh seeds can all miss a rare event.
+      for (int seed = 0; seed < 30 && !coverRareEvents(models); seed++) {
+        System.out.println("additional seed " + seed);
+        models.add(run(seed));
+      }
+      assertThat(coverRareEvents(models)).isTrue();
     }
+  }
+
+  private static boolean coverRareEvents(List<MailModel> models) {
+    return models.stream().anyMatch(model -> model.timeouts > 0)
+        && models.stream().anyMatch(model -> model.moved > 0)
+        && models.stream().anyMatch(model -> model.redelivered > 0);
   }
 
   private static MailModel run(long seed) {
