@@ -193,9 +193,10 @@ class BrokenStream extends Error {
 
 function isCutOff(parts: Part[]): boolean {
   const end = parts.find((part) => part.type === "finish");
+  if (!end) return true;
+  const { unified, raw } = end.finishReason;
   return (
-    !end ||
-    (end.finishReason.unified === "other" && !end.finishReason.raw && !end.usage.outputTokens.total)
+    !raw && (unified === "interrupted" || (unified === "other" && !end.usage.outputTokens.total))
   );
 }
 

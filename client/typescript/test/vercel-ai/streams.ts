@@ -86,7 +86,10 @@ cases(0, {
     model.doStream = () => {
       model.doStream = doStream;
       return Promise.resolve({
-        stream: ReadableStream.from([{ type: "text-delta", id: "t", delta: "fi" } as const]),
+        stream: ReadableStream.from([
+          { type: "text-delta", id: "t", delta: "fi" } as const,
+          { type: "finish", finishReason: { unified: "interrupted" } } as never,
+        ]),
       });
     };
     assert.equal(await call(() => stream({ model, prompt: "final" }).text), "final");
