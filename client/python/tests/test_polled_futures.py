@@ -1,5 +1,6 @@
 """Future.done() gives the same answers in a replay."""
 
+import runpy
 import threading
 from concurrent.futures import ThreadPoolExecutor, wait
 
@@ -33,7 +34,7 @@ def test_each_line_keeps_its_own_answers(app, repeats):
     assert passes == [(False, True)] * 2
 
 
-def test_an_answer_that_only_failed_the_attempt_is_withdrawn(app):
+def test_an_answer_that_only_failed_the_attempt_is_not_recorded(app):
     release = threading.Event()
 
     @app.task(backoff=0, attempts=2)
@@ -45,8 +46,25 @@ def test_an_answer_that_only_failed_the_attempt_is_withdrawn(app):
                 if not job.done():
                     raise TimeoutError
             finally:
-                run.step("log", release.set)
+                release.set()
         return run.attempt
 
     with app.worker():
         assert poll.call_sync() == 2
+
+
+def test_an_edited_line_keeps_its_answer(app, tmp_path):
+    @app.task(backoff=0)
+    def poll(run: SyncRun):
+        code, release = tmp_path / f"v{run.attempt}.py", threading.Event()
+        code.write_text(f"answer = job.done()  # Version {run.attempt}")
+        with ThreadPoolExecutor(1) as pool:
+            job = pool.submit(lambda: run.attempt > 1 or release.wait())
+            wait([job] if run.attempt > 1 else [])
+            answer = runpy.run_path(str(code), {"job": job})["answer"]
+            run.effect("pay", lambda _: release.set())
+        replay(run)
+        return answer
+
+    with app.worker():
+        assert poll.call_sync() is False

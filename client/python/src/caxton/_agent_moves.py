@@ -53,7 +53,7 @@ class Moves:
         own = self._taken[number] = shares.pop(number, 0)
         for other, share in shares.items():
             # A changed status can bring some words of another record, but leaves some of its own.
-            if share > max(own, 0.9 if own > 0.1 else 0.45):
+            if share > max(own, 0.45, min(0.9, 2.9 * own)):
                 self._rivals[other] = max(share, self._rivals.get(other, 0))
         return any(self._rivals.get(n, 0) > self._taken.get(n, 1) for n in (number, *shares))
 

@@ -100,12 +100,13 @@ export function durableModel(
         const reply: Reply = streamed
           ? await collect(streamed, parts, (text) => says && run.say(text)).catch(keepText)
           : await model.doGenerate(request);
-        // Other providers may never send a finish reason.
-        if (streamed && /^(openai|azure|anthropic)\./.test(model.provider) && isCutOff(parts))
-          await keepText(new BrokenStream());
+
         const { usage, providerMetadata } =
           reply.parts?.find((part) => part.type === "finish") ?? reply;
         if (usage) report(call, charges, options.units, { usage, providerMetadata, modelId });
+        // Other providers may never send a finish reason.
+        if (streamed && /^(openai|azure|anthropic)\./.test(model.provider) && isCutOff(parts))
+          await keepText(new BrokenStream());
         return trimmed(reply, include);
       },
     ).catch((error: unknown) => {
@@ -187,7 +188,9 @@ class BrokenStream extends Error {
   readonly isRetryable = true;
 
   constructor() {
-    super("the model's stream ended without a finish reason");
+    super(
+      "the model's stream ended without a finish reason. If your server never sends one, give its provider another name",
+    );
   }
 }
 

@@ -53,7 +53,7 @@ export class Moves {
     const rival = (n: number) => this.#rivals.get(n) ?? 0;
     this.#taken.set(number, share(number));
     // A changed status can bring some words of another record, but leaves some of its own.
-    const needed = Math.max(share(number), share(number) > 0.1 ? 0.9 : 0.45);
+    const needed = Math.max(share(number), 0.45, Math.min(0.9, 2.9 * share(number)));
     for (const other of weights.keys())
       if (share(other) > needed) this.#rivals.set(other, Math.max(share(other), rival(other)));
     return [number, ...weights.keys()].some((n) => rival(n) > (this.#taken.get(n) ?? 1));

@@ -69,7 +69,7 @@ class Detours:
 
     def began(self, key: str) -> None:
         if self._polls:
-            self._polls.began(self._live.scheduler.operations[key].kind in _PASSIVE_KINDS)
+            self._polls.record()
         if has_branches.get() and self._scope.queue.is_replay:
             self._branch_continued(key)
         around = places.reach(key)
@@ -149,8 +149,6 @@ class Detours:
         timed_out = any(isinstance(each, TimeoutError | asyncio.TimeoutError) for each in causes)
         timed_out = timed_out and not isinstance(first, RetryAfter | OperationFailed)
         with live.lock:
-            if timed_out and self._polls:
-                self._polls.withdraw()
             for join in list(self._joins) if timed_out else ():
                 if join.delivered:
                     self._deadlines[join] = ""

@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from functools import cache
+from typing import Any
 
 from caxton._log import log
 from caxton._protocol import Message, pb
@@ -35,6 +36,15 @@ class EffectCall:
             isinstance(each, _Estimate) and each[:2] not in self._spent for each in self._reserved
         ):
             _warn_of_missing_usage()
+
+
+class WatchedCall(EffectCall):
+    """Notes whether a tool has read its idempotency key."""
+
+    def __getattribute__(self, name: str) -> Any:
+        if name == "idempotency_key":
+            vars(self)["_read_key"] = True
+        return super().__getattribute__(name)
 
 
 @cache

@@ -7,7 +7,7 @@ import threading
 import time
 import weakref
 import zlib
-from collections import Counter
+from collections import Counter, defaultdict
 from concurrent.futures import Future
 from dataclasses import dataclass, field
 from types import FrameType
@@ -22,7 +22,7 @@ from caxton.errors import FinalFailure
 _PREFIX = "caxton-timer-poll-"
 _ENTRIES_MAX = 1000
 # A replay shortens a longer loop that ended with the job.
-_LOOP_SECONDS = 5
+_IN_A_ROW_MAX, _LOOP_SECONDS = 8, 5
 _WAIT_SECONDS, _POLL_SECONDS = 60, 0.005
 _FULL = "run %s calls Future.done() too often to record the answers. Use concurrent.futures.wait"
 
@@ -36,28 +36,38 @@ class _Series:
 
     name: str
     asked: int = 0
+    in_a_row: int = 0
     begun: float = field(default_factory=time.monotonic)
 
 
 @dataclass
 class _Job:
     polls: "weakref.ref[Polls]"
-    path: tuple[int, ...]
+    name: str
+    # The checksums of the lines that asked in earlier passes.
+    lines: list[str]
     asker: object
     done: bool = False
     known: dict[object, _Series] = field(default_factory=dict)
+    marks: dict[object, str] = field(default_factory=dict)
     counts: Counter[str] = field(default_factory=Counter)
 
     def series(self, caller: FrameType) -> _Series:
-        known, counts = self.known, self.counts
         line = caller.f_code.co_filename, caller.f_lineno
-        if (where := (line, place.get().after)) not in known:
-            # Unlike its number, the text of a line survives most changes to the code.
-            text = linecache.getline(*line).strip()
-            counts[text] += 1
-            name = ".".join(map(str, self.path))
-            known[where] = _Series(f"{name}-{zlib.crc32(text.encode()):x}-{counts[text]}")
-        return known[where]
+        if (where := (line, place.get().after)) not in self.known:
+            mark = self.marks[line] = self.marks.get(line) or self._mark(*line)
+            self.counts[mark] += 1
+            self.known[where] = _Series(f"{self.name}-{mark}-{self.counts[mark]}")
+        return self.known[where]
+
+    def _mark(self, file: str, number: int) -> str:
+        """Names a line by its text. An edited line inherits the name that its file has lost."""
+        own = _checksum(linecache.getline(file, number))
+        unused = [each for each in self.lines if each not in self.counts]
+        if own in self.lines or not unused:
+            return own
+        present = {_checksum(text) for text in linecache.getlines(file) if "done" in text}
+        return next((each for each in unused if each not in present), own)
 
 
 class _PolledFuture(Future[Any]):
@@ -83,12 +93,18 @@ class Polls:
         # The new answers that only one branch knows, and those that it may have passed on.
         self._private: dict[object, _Answers] = {}
         self._shared: _Answers = {}
-        # The series that this pass has recorded, and that only steps have followed.
-        self._revocable: set[str] = set()
+        # The series in which each thread asked last.
+        self._last: dict[object, _Series] = {}
+        self._lines: dict[str, list[str]] = defaultdict(list)
+        for name in self._recorded:
+            job, line, _ = name.split("-")
+            self._lines[job].append(line)
 
     def watch(self, future: Any, job: Place) -> None:
         if type(future) is Future:
-            vars(future)["_caxton_job"] = _Job(weakref.ref(self), job.thread[:-1], _asker())
+            name = ".".join(map(str, job.thread[:-1]))
+            lines = self._lines.get(name, [])
+            vars(future)["_caxton_job"] = _Job(weakref.ref(self), name, lines, _asker())
             future.__class__ = _PolledFuture
 
     def share(self) -> None:
@@ -96,18 +112,9 @@ class Polls:
             with self._live.lock:
                 self._shared |= self._private.pop(_asker(), {})
 
-    def began(self, passive: bool) -> None:
+    def record(self) -> None:
         self.share()
-        self._revocable.update(n for n in self._shared if not any(self._recorded.get(n, ())))
-        if not passive:
-            self._revocable.clear()
-        self._record(self._shared)
-        self._shared = {}
-
-    def withdraw(self) -> None:
-        self._record(dict.fromkeys(self._revocable, (0, False)))
-
-    def _record(self, answers: _Answers) -> None:
+        answers, self._shared = self._shared, {}
         if answers and self._entries < _ENTRIES_MAX:
             key, result = f"{_PREFIX}{self._entries}", json.dumps(answers).encode()
             record_unordered(self._live.scheduler.exchange, key, result)
@@ -121,9 +128,13 @@ class Polls:
             return Future.done(future)
         pending, done = self._recorded.get(series.name, (0, False))
         series.asked += 1
+        # A loop over several jobs also learns their order, so it is shortened later.
+        series.in_a_row = series.in_a_row + 1 if self._last.get(_asker()) is series else 1
+        self._last[_asker()] = series
+        is_long = series.in_a_row > _IN_A_ROW_MAX or time.monotonic() > series.begun + _LOOP_SECONDS
         # A loop that gave up at a deadline may now ask more often.
         if series.asked <= (pending if done else 2 * pending - 1):
-            return done and time.monotonic() > series.begun + _LOOP_SECONDS and Future.done(future)
+            return done and is_long and Future.done(future)
         if done:
             self._wait_for(future)
             return True
@@ -143,6 +154,10 @@ class Polls:
                 )
                 raise self._live.fail(FinalFailure(problem))
             time.sleep(_POLL_SECONDS)
+
+
+def _checksum(line: str) -> str:
+    return f"{zlib.crc32(line.strip().encode()):x}"
 
 
 def _asker() -> object:

@@ -19,7 +19,7 @@ from caxton._agent_context.rejection import OR_WARN
 from caxton._agent_context.restarts import check_repeat, earlier_tries
 from caxton._agent_owner import missing_call
 from caxton._agent_parts import joined, split
-from caxton._engine.effect_call import EffectCall
+from caxton._engine.effect_call import EffectCall, WatchedCall
 from caxton._engine.tries import TRIES_DEFAULT, asks_for_later
 from caxton._engine.witnesses import witnesses
 from caxton._environment import allows_lost_changes
@@ -48,13 +48,6 @@ Recover = Callable[[Exception], Awaitable[Record | None]]
 
 class CallFailed(FinalFailure):
     """Its cause ended the last try."""
-
-
-class _WatchedCall(EffectCall):
-    def __getattribute__(self, name: str) -> Any:
-        if name == "idempotency_key":
-            vars(self)["_read_key"] = True
-        return super().__getattribute__(name)
 
 
 def has_read_key() -> bool:
@@ -121,7 +114,7 @@ async def record(
         state.run._live.scope().queue.skip(f"{full_key}/{_INTERRUPTED}")
         for number in range(1, call.number):
             state.run._live.scope().queue.skip(f"{full_key}/{_REPORTED}-{number}")
-        call.__class__ = _WatchedCall
+        call.__class__ = WatchedCall
         # An interrupted try may have sent the key.
         vars(call)["_read_key"] = interrupted
         with setting(_call, call), setting(current, None):

@@ -27,7 +27,7 @@ from pydantic_ai.durable_exec import (
 
 from caxton._agent_owner import missing_call
 from caxton._agent_parts import joined, split
-from caxton._engine.effect_call import EffectCall
+from caxton._engine.effect_call import EffectCall, WatchedCall
 from caxton._engine.operations import call_local
 from caxton._protocol import pb
 from caxton.charge import Charge
@@ -55,7 +55,6 @@ def current_call() -> EffectCall:
     """Returns the running tool's call, which has its idempotency key."""
     if (call := _call.get()) is None:
         raise missing_call("current_call() needs an agent with CaxtonDurability, inside a task")
-    vars(call)["_has_key"] = True
     return call
 
 
@@ -91,7 +90,7 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
         return super().bind(replace(operation, cache_identity=_Parameters(operation.result_codec)))
 
     def execution_attempt(self) -> int:
-        return (_call.get() or current_call()).number
+        return current_call().number
 
     async def execute(
         self,
@@ -159,6 +158,7 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
         usage = ToolUsage(tool.usage if tool else RunUsage())
 
         async def call_once(call: EffectCall) -> object:
+            call.__class__ = WatchedCall
             token = _call.set(call)
             try:
                 with usage.counting():

@@ -50,7 +50,7 @@ class AgentEffect(Effect):
             or isinstance(error, EffectUnknown)
             or (self.hold_for is not None and verdict.kind >= _failures.Kind.SUSPECT)
             # A fallback or another call of the model would defeat the key that the tool has sent.
-            or (self.is_tool and unknown and "_has_key" in vars(call) and not _is_timeout(error))
+            or (self.is_tool and unknown and "_read_key" in vars(call) and not _is_timeout(error))
             # An outage or a conflict says nothing about the try that was interrupted.
             or (
                 self.is_tool
