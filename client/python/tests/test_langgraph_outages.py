@@ -4,8 +4,11 @@ import asyncio
 import random
 import re
 import time
+from contextlib import nullcontext
 
 import pytest
+from langchain.agents import create_agent
+from scripted_chat import ScriptedChat, calling
 from test_langgraph_serving import parallel
 
 from caxton import EffectFailed, RunFailed, current_run
@@ -57,3 +60,43 @@ def test_each_node_pays_once_after_an_outage(app, seed):
             handle.resume_sync(retry=re.findall(r"'(\S+)' failed", str(kept)))
             handle.result_sync(30)
     assert sorted(paid) == [*names]
+
+
+@pytest.mark.parametrize("falls_back", [False, True])
+def test_only_a_tools_own_sub_agent_counts_as_its_fallback(app, falls_back):
+    down, paid, failed, helped = [True], [], asyncio.Event(), asyncio.Event()
+
+    def send(call):
+        if down:
+            raise ConnectionRefusedError
+        paid.append("card")
+
+    async def bank() -> None:
+        """Pays."""
+        await current_run().effect("pay", lambda call: paid.append("bank"))
+        helped.set()
+
+    async def delegate() -> None:
+        """Asks a sub-agent."""
+        await failed.wait()
+        await create_agent(ScriptedChat(), [bank]).ainvoke(calling(("bank", {})))
+
+    async def card() -> None:
+        """Pays."""
+        try:
+            await current_run().effect("pay", send)
+        except EffectFailed:
+            failed.set()
+            await (delegate() if falls_back else helped.wait())
+            raise
+
+    served = serve_graph(app, create_agent(ScriptedChat(), [card, delegate]), name="g")
+    calls = [("card", {})] if falls_back else [("card", {}), ("delegate", {})]
+    with app.worker():
+        with pytest.raises(RunFailed):
+            (handle := served.submit_sync(calling(*calls))).result_sync(30)
+        down.clear()
+        handle.resume_sync()
+        with pytest.raises(RunFailed) if falls_back else nullcontext():
+            handle.result_sync(30)
+    assert paid == (["bank"] if falls_back else ["bank", "card"])

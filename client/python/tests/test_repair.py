@@ -7,7 +7,7 @@ import time
 
 import pytest
 
-from caxton import App, CaxtonError, Charge, ChildFailed, EffectFailed, Run, RunFailed
+from caxton import App, CaxtonError, Charge, ChildFailed, EffectFailed, RetryAfter, Run, RunFailed
 
 
 class Provider:
@@ -459,3 +459,31 @@ def test_a_wait_that_the_failure_cancelled_waits_again(app):
         handle.resume_sync()
         handle.signal_sync("receipt", "r1")
         assert handle.result_sync(30) == "r1"
+
+
+@pytest.mark.long
+def test_a_pause_stops_the_short_retries_of_a_nested_effect(app, caxton_server):
+    tries, down = [], [True]
+
+    def send(call):
+        tries.append(call.number)
+        if down:
+            raise RetryAfter(0.05, charged=False)
+        return "paid"
+
+    @app.task
+    async def job(run):
+        return await run.effect("tool", lambda _: run.effect("pay", send))
+
+    with app.worker():
+        handle = job.submit_sync()
+        until(lambda: tries)
+        handle.pause_sync()
+        until(
+            lambda: (
+                "RUNNING" not in caxton_server.http("tasks/get", task_id=handle.id)["task"]["state"]
+            )
+        )
+        down.clear()
+        handle.resume_sync()
+        assert handle.result_sync(30) == "paid"

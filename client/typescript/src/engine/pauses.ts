@@ -9,7 +9,7 @@ import { Dropped } from "./operations.js";
 import { Operation } from "./scope.js";
 
 // A longer backoff is recorded as a sleep, which frees the worker and survives a crash.
-const BACKOFF_IN_WORKER_MILLIS = 5000;
+export const BACKOFF_IN_WORKER_MILLIS = 5000;
 const BACKOFF_IN_CHECK_MILLIS = 20;
 const BACKOFF_MILLIS_MAX = 365 * 86_400_000;
 const QUOTA_MILLIS_MAX = 3_600_000;

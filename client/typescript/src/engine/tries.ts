@@ -16,7 +16,7 @@ import { calls } from "./contention.js";
 import type { StepCall } from "./effect-call.js";
 import type { Invocation } from "./invocation.js";
 import { Dropped } from "./operations.js";
-import { admit, backOff, pause } from "./pauses.js";
+import { admit, BACKOFF_IN_WORKER_MILLIS, backOff, pause } from "./pauses.js";
 import { current, type Operation, Scope } from "./scope.js";
 import { endSpan, startSpan } from "./spans.js";
 
@@ -95,7 +95,14 @@ export class Tries {
         throw this.#attempts ? new FinalFailure(describe(error)) : error;
       this.#attempts++;
     }
-    await backOff(live, operation, `${++this.#postponed}.${this.#attempts}`, Math.max(1, delay));
+    // Only a durable pause lets a paused run leave its worker.
+    const least = live.journal.paused && operation.scope.owner ? BACKOFF_IN_WORKER_MILLIS + 1 : 1;
+    await backOff(
+      live,
+      operation,
+      `${++this.#postponed}.${this.#attempts}`,
+      Math.max(least, delay),
+    );
   }
 
   /** Also finishes what `postpone` began in an earlier invocation. */

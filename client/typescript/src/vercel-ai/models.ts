@@ -24,6 +24,7 @@ type Part = Streamed["stream"] extends ReadableStream<infer T> ? T : never;
 type Reply = Partial<Generated> & { parts?: Part[]; aborted?: { reason: unknown } };
 
 const TOKEN_UNITS = ["tokens", "input_tokens", "output_tokens"];
+const CUT_OFF = /stream ended without a finish reason/;
 const PROSE = /^(text-|reasoning-|stream-start|source)/;
 
 export interface ModelSettings {
@@ -66,7 +67,10 @@ export function durableModel(
     const effect = {
       backoff: 1000,
       retryIf: (error: unknown) =>
-        retriesStream || get(error, "isRetryable") === true || isTransient(error),
+        retriesStream ||
+        CUT_OFF.test(String(get(error, "message"))) ||
+        get(error, "isRetryable") === true ||
+        isTransient(error),
       tries: Math.max(maxRetries, streamRetries) + 1,
       ...modelOptions,
       charges,
@@ -106,7 +110,11 @@ export function durableModel(
         if (usage) report(call, charges, options.units, { usage, providerMetadata, modelId });
         // Other providers may never send a finish reason.
         if (streamed && /^(openai|azure|anthropic)\./.test(model.provider) && isCutOff(parts))
-          await keepText(new BrokenStream());
+          await keepText(
+            new Error(
+              "the model's stream ended without a finish reason. If your server never sends one, give its provider another name",
+            ),
+          );
         return trimmed(reply, include);
       },
     ).catch((error: unknown) => {
@@ -182,16 +190,6 @@ async function collect(
     parts.push(part);
   }
   return { ...rest, parts };
-}
-
-class BrokenStream extends Error {
-  readonly isRetryable = true;
-
-  constructor() {
-    super(
-      "the model's stream ended without a finish reason. If your server never sends one, give its provider another name",
-    );
-  }
 }
 
 function isCutOff(parts: Part[]): boolean {

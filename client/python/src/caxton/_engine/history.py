@@ -27,6 +27,8 @@ class History:
         self.run_id, self.queue = run_id, queue
         self.entries: dict[str, Message] = {}
         self.reached: set[str] = set()
+        # The outcome number of each failed entry.
+        self.failures: dict[str, int] = {}
         # All outcomes up to this number are known.
         self.seen = 0
         # The latest turn of an earlier pass, apart from insertions.
@@ -87,6 +89,10 @@ class History:
         before = self.entries.get(entry.key)
         self.bytes += len(entry.result) + (-len(before.result) if before else _ENTRY_BYTES)
         self.entries[entry.key] = entry
+        if entry.failure:
+            self.failures[entry.key] = entry.outcome
+        elif self.failures:
+            self.failures.pop(entry.key, None)
         self.latest_wall_millis = max(
             self.latest_wall_millis, entry.begun_wall_millis, entry.ended_wall_millis
         )

@@ -15,7 +15,7 @@ from caxton.errors import QuotaExceeded
 T = TypeVar("T")
 
 # A longer backoff is recorded as a sleep, which frees the worker and survives a crash.
-_BACKOFF_IN_WORKER_SECONDS = 5
+BACKOFF_IN_WORKER_SECONDS = 5
 _BACKOFF_SECONDS_MAX = 365 * 86_400
 _QUOTA_SECONDS_MAX = 3600
 
@@ -40,7 +40,7 @@ async def back_off(
 ) -> None:
     """Pauses after try `number`, or finishes the pause that an earlier invocation began."""
     key, scheduler = f"{operation.key}{RETRY}{number}", live.scheduler
-    if key not in live.history.entries and seconds <= _BACKOFF_IN_WORKER_SECONDS:
+    if key not in live.history.entries and seconds <= BACKOFF_IN_WORKER_SECONDS:
         return await _wait(live, operation, operation.stopped, seconds) if seconds else None
     with live.lock:
         if live.history.settled(key):

@@ -75,6 +75,9 @@ class Tries:
                 raise FinalFailure(describe(error)) if self._attempts else error
             self._attempts += 1
         delay = error.delay if isinstance(error, RetryAfter) else delay
+        if live.journal.paused and operation.scope.owner:
+            # Only a durable pause lets a paused run leave its worker.
+            delay = max(delay, pauses.BACKOFF_IN_WORKER_SECONDS + 1)
         self._postponed += 1
         await pauses.back_off(live, operation, f"{self._postponed}.{self._attempts}", delay)
 

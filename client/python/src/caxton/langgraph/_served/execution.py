@@ -7,6 +7,7 @@ from collections.abc import Awaitable, Callable, Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from functools import partial
+from itertools import takewhile
 from typing import Any
 
 from langchain_core.runnables import RunnableConfig
@@ -55,6 +56,8 @@ class Execution:
         self._live, self._root = marks.run._live, Node()
         # The operations whose failures have ended a node, and have not reached its parent yet.
         self._fatal: frozenset[str] = frozenset()
+        # The `requests` of the nodes inside tools, by prefix.
+        self._requests: dict[str, dict[object, str]] = {}
         self._pool = ThreadPoolExecutor(_THREADS, "caxton-node")
 
     @contextmanager
@@ -73,13 +76,17 @@ class Execution:
         return self._any_works(self._root.leaves())
 
     def unseen_failure(self) -> int:
-        if not self._fatal:
+        own = current_node.get(self._root).requests
+        if not self._fatal and not own:
             return 0
-        entries = self._live.history.entries.values()
-        failed = {each.key: each.outcome for each in entries if each.failure}
-        first = min(failed.get(key, 0) for key in self._fatal)
-        handled = any(number > first and key not in self._fatal for key, number in failed.items())
-        return 0 if handled else int(first)
+
+        def is_unseen(key: str) -> bool:
+            other = self._requests.get(key.partition("/")[0] + "/", {})
+            return key in self._fatal or any(other.get(g, call) != call for g, call in own.items())
+
+        failures = self._live.history.failures
+        latest_first = sorted(failures, key=failures.__getitem__, reverse=True)
+        return min((failures[key] for key in takewhile(is_unseen, latest_first)), default=0)
 
     def interrupt(self, plain: Callable[..., Any], value: Any, response_schema: Any) -> Any:
         if (node := current_node.get()).is_foreign:
@@ -160,7 +167,7 @@ class Execution:
     async def run_tool(self, call: Any, execute: Callable[[], Awaitable[Any]]) -> Any:
         parent = current_node.get()
         slot = self._claim("tool", [call["name"], call["args"]], call["id"])
-        node, calls = parent.tool(slot, call), parent.owner.calls
+        node, calls = parent.tool(slot, call, self._live.history.seen), parent.owner.calls
         parent.tool_count += 1
         if (key := f"tool/{node.key}/{slot.input}") in calls.notes:
             return calls.notes[key]
@@ -180,6 +187,8 @@ class Execution:
     def _running(self, parent: Node, node: Node) -> Iterator[None]:
         callers_round = parent.round()
         parent.children.add(node)
+        if node.requests:
+            self._requests[node.prefix] = node.requests
         own, pool = current_node.set(node), own_executor.set(self._pool)
         tool = in_tool.set(in_tool.get() or node.owner is not node)
         try:

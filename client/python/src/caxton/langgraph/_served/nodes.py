@@ -52,6 +52,9 @@ class Node:
         self.key, self.task_id, self.parent = key, task_id, parent
         self.path: tuple[str, ...] = ()
         self.step = 0
+        self.namespace = ""
+        # For each group of parallel tool calls around it, the key of the one that it is part of.
+        self.requests: dict[object, str] = parent.requests if parent else {}
         # The graph's node to which a tool call belongs.
         self.owner = self
         # The argument of its Send, or its tool call.
@@ -117,15 +120,19 @@ class Node:
         node = self._add(fingerprint(self.key, task.name, place), task.id)
         node.path, node.step, node.is_foreign = (*self.path, task.name), step, foreign
         node.is_saved &= task.is_saved
+        node.namespace = task.id if task.is_call else task.namespace
         if isinstance(task.position[0], int):
             node._subject = task.input
         return node
 
-    def tool(self, slot: Slot, call: Any) -> Node:
+    def tool(self, slot: Slot, call: Any, seen: int) -> Node:
         """If the model is asked again and chooses another call, that call gets other keys."""
         node = self._add(fingerprint(slot.name, slot.place), "")
         node.path, node.step, node.is_foreign = self.path, self.step, self.is_foreign
         node.owner, node._subject = self.owner, [call["name"], call["args"]]
+        # Parallel calls are nodes of one step, or begin in one node after the same outcome.
+        step = self.parent and self.parent.key, self.namespace, self.step
+        node.requests = self.requests | {step: self.key, (self.key, seen): node.key}
         return node
 
     def _add(self, key: str, task_id: str) -> Node:

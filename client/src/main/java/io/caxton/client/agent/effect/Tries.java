@@ -108,6 +108,10 @@ final class Tries {
         error instanceof RetryAfter retry
             ? retry.delay().toMillis()
             : doubled(ATTEMPT_PAUSE_MILLIS, attempts, PAUSE_MILLIS_MAX);
+    if (live.journal.paused && !operation.scope.isRoot()) {
+      // Only a durable pause lets a paused run leave its worker.
+      millis = Math.max(millis, TryPauses.BACKOFF_IN_WORKER_MILLIS + 1);
+    }
     boolean charged = !(error instanceof RetryAfter retry) || retry.charged();
     if (charged) {
       if (live.host.attempt() + attempts >= live.journal.attemptsMax()) {
