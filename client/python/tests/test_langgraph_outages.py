@@ -8,10 +8,13 @@ from contextlib import nullcontext
 
 import pytest
 from langchain.agents import create_agent
+from langchain_core.messages import AIMessage
+from langgraph.prebuilt import ToolNode
+from replays import replay
 from scripted_chat import ScriptedChat, calling
 from test_langgraph_serving import parallel
 
-from caxton import EffectFailed, RunFailed, current_run
+from caxton import EffectFailed, FinalFailure, RunFailed, current_run
 from caxton.langgraph import serve_graph
 
 
@@ -100,3 +103,63 @@ def test_only_a_tools_own_sub_agent_counts_as_its_fallback(app, falls_back):
         with pytest.raises(RunFailed) if falls_back else nullcontext():
             handle.result_sync(30)
     assert paid == (["bank"] if falls_back else ["bank", "card"])
+
+
+@pytest.mark.parametrize("kind", ["step", "effect", "signal"])
+def test_a_timeout_that_a_node_has_acted_on_expires_again(app, kind):
+    paid, has_paid = [], asyncio.Event()
+
+    async def quote(*_):
+        await has_paid.wait()
+
+    async def buy(state):
+        run, payee = current_run(), "ann"
+        wait = run.signal("quote") if kind == "signal" else getattr(run, kind)("quote", quote)
+        try:
+            await asyncio.wait_for(wait, 0.3)
+        except TimeoutError:
+            payee = "bob"
+        await run.effect(f"pay-{payee}", lambda _: paid.append(payee))
+        has_paid.set()
+        await run.step("offer", served.handle(run.id).signal, "quote", 1)
+        replay(run)
+        return {"items": [payee]}
+
+    served = serve_graph(app, parallel(buy=buy).compile(), name="g")
+    with app.worker():
+        assert served.submit_sync({"items": []}).result_sync(30)["items"] == paid == ["bob"]
+
+
+def test_successive_tool_nodes_are_not_parallel_in_a_replay(app):
+    down, paid = [True], []
+
+    def send(call, way):
+        if down and way == "card":
+            raise ConnectionRefusedError
+        paid.append(way)
+
+    async def pay(way: str) -> None:
+        """Pays."""
+        await current_run().effect("pay", send, way)
+
+    def use(way):
+        call = {"name": "pay", "args": {"way": way}, "id": way}
+        return ToolNode([pay]).ainvoke([AIMessage("", tool_calls=[call])])
+
+    async def buy(state):
+        try:
+            await use("card")
+        except EffectFailed:
+            replay(current_run())
+            await use("bank")
+        if down:
+            raise FinalFailure("bug")
+
+    served = serve_graph(app, parallel(buy=buy).compile(), name="g")
+    with app.worker():
+        with pytest.raises(RunFailed, match="bug"):
+            (handle := served.submit_sync({"items": []})).result_sync(30)
+        down.clear()
+        handle.resume_sync()
+        handle.result_sync(30)
+    assert paid == ["bank"]

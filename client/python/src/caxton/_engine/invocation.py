@@ -11,6 +11,7 @@ from collections.abc import Awaitable, Callable, Coroutine, Iterator
 from contextvars import ContextVar, Token
 from typing import Any, TypeVar
 
+from caxton._engine import cancelled_waits
 from caxton._engine.arguments import ArgumentGuard
 from caxton._engine.call_sites import branch_site, call_site
 from caxton._engine.continuation import Continuation, UnreadSignals
@@ -347,6 +348,8 @@ class Invocation:
                         scope.framework.check(operation)
                     except FinalFailure as moved:
                         raise self.fail(moved) from None
+                if kind in ACTING_KINDS and self.framework_keys and (node := self.framework_keys()):
+                    cancelled_waits.record(self.scheduler.exchange, node)
                 if scope.activity.detours:
                     scope.activity.detours.began(key)
                 if self.observer:

@@ -16,6 +16,8 @@ class KeySpace:
 
     # How often a framework has run this code. Each round gives a failed effect its tries again.
     rounds = 1
+    # The operations that a framework's code has given up on, and after how many seconds.
+    cancelled: tuple[tuple[str, float], ...] = ()
 
     def __init__(self, prefix: str) -> None:
         self.prefix = prefix

@@ -4,6 +4,7 @@ import asyncio
 from collections.abc import Awaitable, Callable
 from typing import Any
 
+from caxton._engine import cancelled_waits
 from caxton._engine.invocation import Invocation
 from caxton._engine.loop_hooks import current_activity
 from caxton._engine.scheduler import LOCAL_KINDS
@@ -48,9 +49,21 @@ async def call_local(live: Invocation, operation: Operation, work: Work) -> Any:
         _register(live, operation)
         await observe(live, operation, meanwhile=lambda: _perform(live, operation, work))
     else:
+        if live.framework_keys and cancelled_waits.is_marked(operation):
+            await _expire_again(live, operation, work)
         start_local(live, operation, work)
         await observe(live, operation, sole=True)
     return operation.ended.result()
+
+
+async def _expire_again(live: Invocation, operation: Operation, work: Work | None = None) -> None:
+    try:
+        await cancelled_waits.await_cancellation(operation)
+    except asyncio.CancelledError:
+        if work and not live.ended.done:
+            start_local(live, operation, work)
+        abandon(live, operation)
+        raise
 
 
 def _register(live: Invocation, operation: Operation) -> None:
@@ -109,6 +122,8 @@ async def observe(
     """Returns when it is this outcome's turn. Cancelling the `sole` caller abandons it."""
     scope, exchange = live.scope(), live.scheduler.exchange
     remote = operation.kind not in LOCAL_KINDS
+    if remote and sole and live.framework_keys and cancelled_waits.is_marked(operation):
+        await _expire_again(live, operation)
     with live.lock:
         live.check(scope)
         if operation.delivered:
@@ -156,5 +171,7 @@ def abandon(live: Invocation, operation: Operation) -> None:
     with live.lock:
         operation.abandon()
         operation.scope.queue.abandon(operation)
+        if live.framework_keys and (node := live.framework_keys()):
+            cancelled_waits.note(node, operation)
         if operation.kind == pb.ENTRY_KIND_SIGNAL and operation.delivered:
             live.scheduler.exchange.queue(pb.RunItem(key=operation.key, unread=True))

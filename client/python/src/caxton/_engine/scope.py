@@ -159,6 +159,7 @@ class Operation(Ticket):
         super().__init__(key)
         self.scope = scope
         self.kind = kind
+        self.begun = time.monotonic()
         self.waiters: list[Waiter] = []
         self.stopped: Promise[None] = Promise()
         # Set when it has an outcome, or will not get one in this invocation.

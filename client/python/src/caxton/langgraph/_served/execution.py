@@ -84,6 +84,9 @@ class Execution:
             other = self._requests.get(key.partition("/")[0] + "/", {})
             return key in self._fatal or any(other.get(g, call) != call for g, call in own.items())
 
+        # A call beside one of its own tool may be a fallback for that one.
+        if own and any(not is_unseen(o.key) for o in self._live.root.running):
+            return 0
         failures = self._live.history.failures
         latest_first = sorted(failures, key=failures.__getitem__, reverse=True)
         return min((failures[key] for key in takewhile(is_unseen, latest_first)), default=0)
@@ -167,7 +170,7 @@ class Execution:
     async def run_tool(self, call: Any, execute: Callable[[], Awaitable[Any]]) -> Any:
         parent = current_node.get()
         slot = self._claim("tool", [call["name"], call["args"]], call["id"])
-        node, calls = parent.tool(slot, call, self._live.history.seen), parent.owner.calls
+        node, calls = parent.tool(slot, call), parent.owner.calls
         parent.tool_count += 1
         if (key := f"tool/{node.key}/{slot.input}") in calls.notes:
             return calls.notes[key]
@@ -202,6 +205,7 @@ class Execution:
             own_executor.reset(pool)
             current_node.reset(own)
             parent.children.discard(node)
+            parent.ended_children += 1
             for cancelled in list(node.cap_waits):
                 cancelled.stop()
             self._live.scheduler.advance()

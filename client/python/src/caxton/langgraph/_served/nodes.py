@@ -67,7 +67,7 @@ class Node:
         self.is_saved = True
         self.has_failed = self.has_response = self.tool_has_failed = False
         self.has_unrecorded_call = False
-        self.tool_count = 0
+        self.tool_count = self.ended_children = 0
         # Its model calls that wait for a spending cap.
         self.cap_waits: set[Operation] = set()
         # The subgraphs that it has invoked, which have no running node between their steps.
@@ -125,14 +125,14 @@ class Node:
             node._subject = task.input
         return node
 
-    def tool(self, slot: Slot, call: Any, seen: int) -> Node:
+    def tool(self, slot: Slot, call: Any) -> Node:
         """If the model is asked again and chooses another call, that call gets other keys."""
         node = self._add(fingerprint(slot.name, slot.place), "")
         node.path, node.step, node.is_foreign = self.path, self.step, self.is_foreign
         node.owner, node._subject = self.owner, [call["name"], call["args"]]
-        # Parallel calls are nodes of one step, or begin in one node after the same outcome.
+        # Parallel calls are nodes of one step, or begin in one node before any of them ends.
         step = self.parent and self.parent.key, self.namespace, self.step
-        node.requests = self.requests | {step: self.key, (self.key, seen): node.key}
+        node.requests = self.requests | {step: self.key, (self.key, self.ended_children): node.key}
         return node
 
     def _add(self, key: str, task_id: str) -> Node:
