@@ -105,7 +105,7 @@ def test_only_a_tools_own_sub_agent_counts_as_its_fallback(app, falls_back):
     assert paid == (["bank"] if falls_back else ["bank", "card"])
 
 
-@pytest.mark.parametrize("kind", ["step", "effect", "signal"])
+@pytest.mark.parametrize("kind", ["step", "effect", "signal", "start_step"])
 def test_a_timeout_that_a_node_has_acted_on_expires_again(app, kind):
     paid, has_paid = [], asyncio.Event()
 
@@ -116,7 +116,7 @@ def test_a_timeout_that_a_node_has_acted_on_expires_again(app, kind):
         run, payee = current_run(), "ann"
         wait = run.signal("quote") if kind == "signal" else getattr(run, kind)("quote", quote)
         try:
-            await asyncio.wait_for(wait, 0.3)
+            await asyncio.wait_for((await wait).result() if kind == "start_step" else wait, 0.3)
         except TimeoutError:
             payee = "bob"
         await run.effect(f"pay-{payee}", lambda _: paid.append(payee))

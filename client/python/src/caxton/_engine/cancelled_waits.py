@@ -15,11 +15,15 @@ from caxton._runtime import is_blocking
 
 _MARK = "/caxton-cancelled"
 _GRACE_SECONDS = 5
+_AGAIN = (
+    "run %s lets its wait for '%s' expire again, because it has acted on that. To try a slow call "
+    "again, use its timeout option, or fork the run from '%s' or earlier"
+)
 
 
 def note(node: KeySpace, operation: Operation) -> None:
-    if not is_marked(operation):
-        node.cancelled += ((operation.key, time.monotonic() - operation.begun),)
+    if not operation.scope.owner and not is_marked(operation):
+        node.cancelled += ((operation.key, time.monotonic() - node.begun),)
 
 
 def record(exchange: Exchange, node: KeySpace) -> None:
@@ -38,5 +42,6 @@ async def await_cancellation(operation: Operation) -> None:
     if is_blocking():
         return
     history = operation.scope.history
+    log.warning(_AGAIN, history.run_id, operation.key, operation.key + _MARK)
     await asyncio.sleep(2 * float(history.entries[operation.key + _MARK].result) + _GRACE_SECONDS)
     log.warning("run %s continues '%s', which it had once cancelled", history.run_id, operation.key)

@@ -1,6 +1,7 @@
 """The keys under which operations are recorded."""
 
 import re
+import time
 
 from caxton._protocol import enum_name, pb
 
@@ -23,6 +24,7 @@ class KeySpace:
         self.prefix = prefix
         self.keys: set[str] = set()
         self.said = 0
+        self.begun = time.monotonic()
 
 
 def escape(key: str) -> str:

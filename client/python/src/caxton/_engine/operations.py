@@ -124,6 +124,13 @@ async def observe(
     remote = operation.kind not in LOCAL_KINDS
     if remote and sole and live.framework_keys and cancelled_waits.is_marked(operation):
         await _expire_again(live, operation)
+    # A node may wait for a started operation again after its timeout.
+    node = (
+        live.framework_keys() if live.framework_keys and not (sole or operation.awaited) else None
+    )
+    operation.awaited = True
+    if node and cancelled_waits.is_marked(operation):
+        await cancelled_waits.await_cancellation(operation)
     with live.lock:
         live.check(scope)
         if operation.delivered:
@@ -145,6 +152,8 @@ async def observe(
     except asyncio.CancelledError:
         if sole:
             abandon(live, operation)
+        elif node and not live.ended.done:
+            cancelled_waits.note(node, operation)
         raise
     finally:
         with live.lock:

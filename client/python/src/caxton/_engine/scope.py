@@ -151,7 +151,7 @@ class Operation(Ticket):
     contests = 0
     # Its caller was cancelled, so nothing will read its outcome.
     abandoned = False
-    delivered = False
+    delivered = awaited = False
     # The stored result, after any reference to an object store has been resolved.
     data: bytes | Exception = b""
 
@@ -159,7 +159,6 @@ class Operation(Ticket):
         super().__init__(key)
         self.scope = scope
         self.kind = kind
-        self.begun = time.monotonic()
         self.waiters: list[Waiter] = []
         self.stopped: Promise[None] = Promise()
         # Set when it has an outcome, or will not get one in this invocation.

@@ -13,6 +13,7 @@ from typing import Any
 from langchain_core.runnables import RunnableConfig
 from langgraph.errors import GraphBubbleUp, GraphInterrupt
 
+from caxton._engine import cancelled_waits
 from caxton._engine.doubt import in_tool
 from caxton._engine.keys import KeySpace
 from caxton._engine.loop_hooks import own_executor
@@ -85,11 +86,19 @@ class Execution:
             return key in self._fatal or any(other.get(g, call) != call for g, call in own.items())
 
         # A call beside one of its own tool may be a fallback for that one.
-        if own and any(not is_unseen(o.key) for o in self._live.root.running):
+        if own and any(not is_unseen(key) for key in self._related_calls()):
             return 0
         failures = self._live.history.failures
         latest_first = sorted(failures, key=failures.__getitem__, reverse=True)
         return min((failures[key] for key in takewhile(is_unseen, latest_first)), default=0)
+
+    def _related_calls(self) -> Iterator[str]:
+        """Yields the running operations of all tools, and of the nodes around the caller."""
+        around = {each.prefix for each in current_node.get().lineage()}
+        for operation in self._live.root.running:
+            prefix = operation.key.partition("/")[0] + "/"
+            if prefix in around or prefix in self._requests:
+                yield operation.key
 
     def interrupt(self, plain: Callable[..., Any], value: Any, response_schema: Any) -> Any:
         if (node := current_node.get()).is_foreign:
@@ -102,6 +111,8 @@ class Execution:
             self._restarts.check(node, operation)
             node.owner.calls.keep_failures()
             node.owner.calls.start_flush()
+            for each in node.lineage():
+                cancelled_waits.record(self._live.scheduler.exchange, each.round())
 
     def call(self, name: str, input: Any, start: Callable[[int], Any], is_async: bool) -> Any:
         number = self._claim("task", name, input).number

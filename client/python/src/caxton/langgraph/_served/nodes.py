@@ -159,6 +159,9 @@ class Node:
             for t in [*self.tools.values(), *self.graphs.values()]
         )
 
+    def lineage(self) -> list[Node]:
+        return [self, *self.parent.lineage()] if self.parent else []
+
     def leaves(self) -> Iterator[Node]:
         if not self.children and not self.has_failed:
             yield self
