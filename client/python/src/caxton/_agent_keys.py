@@ -88,8 +88,8 @@ async def begin_agent_run(
     start = Start(digest, branch, _digest(ascii(_plain(members))) if members else "")
     if options is not None:
         start = start._replace(options=_digest(ascii(_plain(options))))
-    words = words_of(text := _CLOCK.sub("", text))
-    clues = Clues(_digest(text), item, sample(words))
+    words = words_of(_CLOCK.sub("", ascii((_plain(input), _names_in(context)))))
+    clues = Clues(_digest(_CLOCK.sub("", text)), item, sample(words))
     with live.lock:
         stem = f"{name if _fitted(name) == name else _digest(name)[:6]}."
         runs = numbering.runs[name] = numbering.runs.get(name) or RunMatcher(
@@ -181,6 +181,13 @@ def _plain(value: object, depth: int = 0) -> object:
     if isinstance(value, list | tuple) and depth < _DEPTH_MAX:
         return [_plain(each, depth + 1) for each in value[-_ITEMS_MAX:]]
     return None
+
+
+def _names_in(context: object) -> object:
+    """Leaves out counters and collections, which tools change while other runs start."""
+    fields = context if isinstance(context, Mapping) else getattr(context, "__dict__", {})
+    names = [each for each in islice(fields.values(), _ITEMS_MAX) if isinstance(each, str | UUID)]
+    return context if isinstance(context, _SCALARS) else names
 
 
 def _fitted(key: str) -> str:

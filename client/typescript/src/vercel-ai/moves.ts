@@ -24,6 +24,12 @@ const checksum = (word: string): string =>
   (/^\d{1,3}$/.test(word) ? WEAK : "") +
   createHash("sha256").update(word).digest("base64url").slice(0, 5);
 
+/** Leaves out counters and collections, which tools change while other calls start. */
+export const namesIn = (context: unknown): unknown =>
+  typeof context === "object"
+    ? Object.values(context ?? {}).filter((each) => typeof each === "string")
+    : context;
+
 export function sample(text: string): string {
   const words = wordsOf(text);
   return [...new Set([...words.slice(0, KEPT), ...words.slice(-KEPT)])].map(checksum).join(" ");

@@ -7,6 +7,7 @@ import type { Conversation } from "./conversation.js";
 import { type Choice, type Condition, Decisions } from "./decisions.js";
 import { withoutGuard } from "./guard.js";
 import { durableModel, type ModelSettings, resolve } from "./models.js";
+import { namesIn } from "./moves.js";
 import { Tools, type ToolSettings } from "./tools.js";
 import { digest, pack, mapValues } from "./values.js";
 
@@ -68,8 +69,7 @@ export function recorded(conversation: Conversation, settings: Settings): Settin
   const given = [
     settings.prompt ?? settings.messages,
     settings.instructions ?? settings.system,
-    ...conversation.contexts,
-    settings.options,
+    attempt(() => [...conversation.contexts, settings.options].map(namesIn)),
   ];
   const request = {
     prompt: digest(settings.prompt ?? settings.messages),
