@@ -126,6 +126,7 @@ final class NodeFaults {
     ask = new Ask(client);
     clusters.closing(new SteadyWork(client(builder -> {})));
     cli("backup", "create", folder.resolve("backups").toString());
+    cli("task", "submit", "x", "--id=spare", "--delay=30d");
     join(
         client
             .questions()
@@ -295,7 +296,7 @@ final class NodeFaults {
     Files.move(snapshots, disk.mount().resolve("moved"));
     Files.createFile(snapshots);
     // A node without a new record may skip the snapshot.
-    cli("task", "submit", "x", "--delay=30d");
+    join(client.tasks().cancel("spare"));
     // Not waited for: it is answered only when a snapshot is durable.
     client.cluster().node(node.addresses().client()).takeSnapshot();
   }
