@@ -78,7 +78,7 @@ class ThreadKeysTest extends WorkflowTestBase {
                     ended.await();
                     return "";
                   };
-              run.step("first", String.class, beside::call);
+              run.step("first", String.class, beside);
               run.step("second", String.class, () -> "");
               replayOnce(run);
               run.effect("pay", String.class, call -> note("pay") + beside.call());
