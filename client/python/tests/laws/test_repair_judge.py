@@ -2,8 +2,10 @@
 
 import pytest
 
+from laws.evidence import Fault
 from laws.judge import judge
 from laws.test_judge import PROGRAM, REPEAT, UNGUARDED, Story
+from laws.timelines import timelines
 
 AUDIT = {"op": "signal", "id": "audit", "name": "signal", "of": []}
 PAY = {"op": "effect", "id": "pay", "tries": 1, "of": []}
@@ -175,3 +177,14 @@ CASES = [
 @pytest.mark.parametrize(("expected", "story"), CASES)
 def test_the_judge_names_exactly_the_broken_rule(expected, story):
     assert story.verdict() == expected
+
+
+def test_only_a_grant_of_the_lost_history_is_left_out_of_the_restored_one():
+    fences = [282, 10**15, 10**15 + 200]
+    passes = [
+        {"event": "pass", "at": 10 + n, "pid": 1, "pass": n, "fence": fence}
+        for n, fence in enumerate(fences)
+    ]
+    faults = [Fault("backup", None, 0, 1, 2), Fault("restore", None, 0, 3, 4)]
+    _, (restored, _) = timelines({"run": passes}, faults)
+    assert restored == {"run": passes[1:]}
