@@ -151,13 +151,14 @@ def test_an_error_in_the_repeat_of_an_interrupted_tool(app, status):
     assert keys == keys[:1] * (2 if status == 422 else 3)
 
 
-def test_a_lost_response_is_repeated_with_the_key_that_the_tool_has_read(app):
+@pytest.mark.parametrize("error", [httpx.ReadError, httpx.ReadTimeout, TimeoutError])
+def test_a_lost_response_is_repeated_with_the_key_that_the_tool_has_read(app, error):
     keys = []
 
     def pay() -> str:
         keys.append(current_call().idempotency_key)
         if len(keys) == 1:
-            raise httpx.ReadError("reset")
+            raise error("lost")
         return "paid"
 
     @app.task(backoff=0)

@@ -15,7 +15,7 @@ from caxton._engine.effect_call import EffectCall
 from caxton._engine.effects import _FAILED_BY, Effect
 from caxton._engine.tries import asks_for_later
 from caxton._failures.causes import extended
-from caxton._failures.responses import is_a, members_of
+from caxton._failures.responses import members_of
 from caxton._log import describe, log
 from caxton._protocol import pb
 from caxton.errors import EffectFailed, EffectUnknown, FinalFailure
@@ -50,7 +50,7 @@ class AgentEffect(Effect):
             or isinstance(error, EffectUnknown)
             or (self.hold_for is not None and verdict.kind >= _failures.Kind.SUSPECT)
             # A fallback or another call of the model would defeat the key that the tool has sent.
-            or (self.is_tool and unknown and "_read_key" in vars(call) and not _is_timeout(error))
+            or (self.is_tool and unknown and "_read_key" in vars(call))
             # An outage or a conflict says nothing about the try that was interrupted.
             or (
                 self.is_tool
@@ -98,10 +98,6 @@ def as_original(failure: EffectFailed, model: str | None) -> BaseException:
             vars(error).update(vars(base) | vars(error), key=failure.key, failure=failure.failure)
             return error
     return base
-
-
-def _is_timeout(error: BaseException) -> bool:
-    return any(each and is_a(each, ".*Timeout.*") for each in (error, error.__cause__))
 
 
 def _is_permanent(error: BaseException) -> bool:
