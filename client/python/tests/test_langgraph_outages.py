@@ -1,6 +1,7 @@
 """One resume repairs the parallel nodes of a graph, in whatever order they ended."""
 
 import asyncio
+import logging
 import random
 import re
 import time
@@ -13,6 +14,7 @@ from langgraph.prebuilt import ToolNode
 from replays import replay
 from scripted_chat import ScriptedChat, calling
 from test_langgraph_serving import parallel
+from waiting import until_async
 
 from caxton import EffectFailed, FinalFailure, RunFailed, current_run
 from caxton.langgraph import serve_graph
@@ -67,7 +69,7 @@ def test_each_node_pays_once_after_an_outage(app, seed):
 
 @pytest.mark.parametrize("falls_back", [False, True])
 def test_only_a_tools_own_sub_agent_counts_as_its_fallback(app, falls_back):
-    down, paid, failed, helped = [True], [], asyncio.Event(), asyncio.Event()
+    down, paid = [True], []
 
     def send(call):
         if down:
@@ -77,24 +79,32 @@ def test_only_a_tools_own_sub_agent_counts_as_its_fallback(app, falls_back):
     async def bank() -> None:
         """Pays."""
         await current_run().effect("pay", lambda call: paid.append("bank"))
-        helped.set()
 
     async def delegate() -> None:
         """Asks a sub-agent."""
-        await failed.wait()
+        await until_async(lambda: current_run()._live.history.failures)
         await create_agent(ScriptedChat(), [bank]).ainvoke(calling(("bank", {})))
 
     async def card() -> None:
         """Pays."""
         try:
             await current_run().effect("pay", send)
-        except EffectFailed:
-            failed.set()
-            await (delegate() if falls_back else helped.wait())
+        except EffectFailed as error:
+            logging.getLogger("shop").warning("the card has failed: %s", str(error))
             raise
 
-    served = serve_graph(app, create_agent(ScriptedChat(), [card, delegate]), name="g")
-    calls = [("card", {})] if falls_back else [("card", {}), ("delegate", {})]
+    async def card_or_bank() -> None:
+        """Pays."""
+        try:
+            await card()
+        except EffectFailed:
+            await delegate()
+            raise
+
+    served = serve_graph(
+        app, create_agent(ScriptedChat(), [card, card_or_bank, delegate]), name="g"
+    )
+    calls = [("card_or_bank", {})] if falls_back else [("card", {}), ("delegate", {})]
     with app.worker():
         with pytest.raises(RunFailed):
             (handle := served.submit_sync(calling(*calls))).result_sync(30)
@@ -105,29 +115,56 @@ def test_only_a_tools_own_sub_agent_counts_as_its_fallback(app, falls_back):
     assert paid == (["bank"] if falls_back else ["bank", "card"])
 
 
-@pytest.mark.parametrize("kind", ["step", "effect", "signal", "start_step"])
-def test_a_timeout_that_a_node_has_acted_on_expires_again(app, kind):
-    paid, has_paid = [], asyncio.Event()
+@pytest.mark.parametrize("as_tools", [False, True])
+@pytest.mark.parametrize("channel", ["event", "variable", "gathered"])
+def test_a_sibling_that_is_told_of_a_failure_may_be_its_fallback(app, channel, as_tools):
+    down, paid, failed, flags = [True], [], asyncio.Event(), {}
 
-    async def quote(*_):
-        await has_paid.wait()
+    def send(call):
+        if down:
+            raise ConnectionRefusedError
+        paid.append("card")
 
-    async def buy(state):
-        run, payee = current_run(), "ann"
-        wait = run.signal("quote") if kind == "signal" else getattr(run, kind)("quote", quote)
+    async def card(state: dict | None = None) -> None:
+        """Pays."""
+        payment = current_run().effect("pay", send)
+        if channel == "gathered":
+            flags["failed"], *_ = await asyncio.gather(payment, return_exceptions=True)
+            await until_async(lambda: paid)
+            if flags["failed"]:
+                raise flags["failed"]
+        else:
+            await (with_event if channel == "event" else with_variable)(payment)
+
+    async def with_event(payment):
         try:
-            await asyncio.wait_for((await wait).result() if kind == "start_step" else wait, 0.3)
-        except TimeoutError:
-            payee = "bob"
-        await run.effect(f"pay-{payee}", lambda _: paid.append(payee))
-        has_paid.set()
-        await run.step("offer", served.handle(run.id).signal, "quote", 1)
-        replay(run)
-        return {"items": [payee]}
+            await payment
+        except EffectFailed:
+            failed.set()
+            raise
 
-    served = serve_graph(app, parallel(buy=buy).compile(), name="g")
+    async def with_variable(payment):
+        try:
+            await payment
+        finally:
+            flags["failed"] = bool(down)
+
+    async def bank(state: dict | None = None) -> None:
+        """Pays if the card has failed."""
+        await until_async(lambda: failed.is_set() or flags)
+        await current_run().effect("pay", lambda call: paid.append("bank"))
+
+    agent, graph = create_agent(ScriptedChat(), [card, bank]), parallel(card=card, bank=bank)
+    served = serve_graph(app, agent if as_tools else graph.compile(), name="g")
     with app.worker():
-        assert served.submit_sync({"items": []}).result_sync(30)["items"] == paid == ["bob"]
+        request = calling(("card", {}), ("bank", {})) if as_tools else {"items": []}
+        with pytest.raises(RunFailed):
+            (handle := served.submit_sync(request)).result_sync(30)
+        down.clear()
+        handle.resume_sync()
+        with pytest.raises(RunFailed):
+            handle.result_sync(30)
+    assert paid == ["bank"]
 
 
 def test_successive_tool_nodes_are_not_parallel_in_a_replay(app):

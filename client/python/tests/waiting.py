@@ -1,3 +1,4 @@
+import asyncio
 import time
 
 
@@ -16,3 +17,8 @@ def until_suspended(server, handle):
         return task["state"] == "TASK_STATE_PENDING" and task["waits_for"]
 
     until(suspended, "a suspension", timeout=20)
+
+
+async def until_async(condition):
+    while not condition():
+        await asyncio.sleep(0.02)

@@ -16,7 +16,7 @@ from caxton._engine.markers import record_unordered
 from caxton._engine.operations import start_local, start_remote
 from caxton._engine.pauses import admit
 from caxton._engine.places import Detour, Expiry
-from caxton._engine.polls import Polls
+from caxton._engine.polls import Polls, watch_node_polls
 from caxton._engine.results import write
 from caxton._engine.scope import Operation, Scope, Waiter
 from caxton._engine.thread_hooks import has_branches
@@ -186,7 +186,9 @@ class Detours:
         record_unordered(self._live.scheduler.exchange, key + VOID)
 
     def watch_polls(self, future: Future[Any], job: places.Place) -> None:
-        if self._can_record():
+        if job.branch:
+            watch_node_polls(future)
+        elif self._can_record():
             with self._live.lock:
                 self._polls = self._polls or Polls(self._live)
             self._polls.watch(future, job)

@@ -17,6 +17,8 @@ def child_failure(live: Invocation, entry: Message) -> BaseException:
     failure = failed(ChildFailed, entry)
     # A resumed child repeats nothing, so a resume may retry the tool as after an outage.
     failure._outage = True
+    if live.root.framework:
+        live.root.framework.failed(failure)
     context = (None if current_scope.get() else starter()) or copy_context()
     effect = _enclosing_effect(context.get(current_scope))
     if not entry.in_doubt or not (effect or context.get(in_tool)):

@@ -11,7 +11,6 @@ from collections.abc import Awaitable, Callable, Coroutine, Iterator
 from contextvars import ContextVar, Token
 from typing import Any, TypeVar
 
-from caxton._engine import cancelled_waits
 from caxton._engine.arguments import ArgumentGuard
 from caxton._engine.call_sites import branch_site, call_site
 from caxton._engine.continuation import Continuation, UnreadSignals
@@ -20,6 +19,7 @@ from caxton._engine.history import History
 from caxton._engine.journal import Agent, Journal
 from caxton._engine.keys import KEY_CHARACTERS_MAX, KeySpace, escape, kind_name
 from caxton._engine.loop_hooks import current_activity
+from caxton._engine.node_timeouts import NodeTimeouts
 from caxton._engine.output import OutputWriter
 from caxton._engine.places import START, place
 from caxton._engine.scheduler import Scheduler
@@ -79,6 +79,7 @@ class Invocation:
         self.tool_keys: set[str] = set()
         # Set by a framework that resumes in the middle of the handler, to separate its parts.
         self.framework_keys: Callable[[], KeySpace | None] | None = None
+        self.node_timeouts: NodeTimeouts | None = None
         # The failed effects that a framework has reacted to, which a redrive must not repeat.
         self.handled: set[str] = set()
         # The effects that wait for a budget, by their charges.
@@ -337,19 +338,16 @@ class Invocation:
                 operation.rounds = space.rounds
                 if kind in ACTING_KINDS or self.history.has_acted_in(key):
                     note_action(self.agent_streams)
-                if kind in ACTING_KINDS and not scope.owner and not self.framework_keys:
-                    try:
+                try:
+                    if kind in ACTING_KINDS and not scope.owner and not self.framework_keys:
                         self.arguments.note(operation, arguments)
-                    except FinalFailure as outdated:
-                        raise self.fail(outdated) from None
-                    self.divergence.began_call(operation)
-                elif kind in ACTING_KINDS and scope.framework:
-                    try:
+                        self.divergence.began_call(operation)
+                    elif kind in ACTING_KINDS and scope.framework:
                         scope.framework.check(operation)
-                    except FinalFailure as moved:
-                        raise self.fail(moved) from None
-                if kind in ACTING_KINDS and self.framework_keys and (node := self.framework_keys()):
-                    cancelled_waits.record(self.scheduler.exchange, node)
+                    if self.node_timeouts:
+                        self.node_timeouts.began(operation)
+                except FinalFailure as rejection:
+                    raise self.fail(rejection) from None
                 if scope.activity.detours:
                     scope.activity.detours.began(key)
                 if self.observer:

@@ -1,7 +1,6 @@
 """The keys under which operations are recorded."""
 
 import re
-import time
 
 from caxton._protocol import enum_name, pb
 
@@ -17,14 +16,11 @@ class KeySpace:
 
     # How often a framework has run this code. Each round gives a failed effect its tries again.
     rounds = 1
-    # The operations that a framework's code has given up on, and after how many seconds.
-    cancelled: tuple[tuple[str, float], ...] = ()
 
     def __init__(self, prefix: str) -> None:
         self.prefix = prefix
         self.keys: set[str] = set()
         self.said = 0
-        self.begun = time.monotonic()
 
 
 def escape(key: str) -> str:

@@ -88,12 +88,16 @@ def _start_timer(loop: Any, plain: Any, /, *args: Any, **options: Any) -> Any:
     now = loop.time() if isinstance(loop, asyncio.BaseEventLoop) else 0
     task: Any = asyncio.current_task(loop)
     # A task that only sleeps is a member of a race.
-    limits = name in _DEADLINES or (task and getattr(task.get_coro(), "__name__", "") == "sleep")
+    races = task and getattr(task.get_coro(), "__name__", "") == "sleep"
+    limits = name in _DEADLINES or races
     if not limits and not activity.watched:
         return plain(*args, **options)
     # The timer of a limiter object serves all runs.
     own = owner is None or asyncio.isfuture(owner) or "asyncio" in type(owner).__module__
     detours = activity.detours if limits or (own and not activity.in_call) else None
+    branch = place.get().branch if detours else None
+    if branch and races:
+        branch = branch.parent
     over = False
 
     def resume() -> None:
@@ -112,6 +116,8 @@ def _start_timer(loop: Any, plain: Any, /, *args: Any, **options: Any) -> Any:
         activity.remove_timer(timer)
         if activity.watched:
             activity.stir(loop, None)
+        if branch:
+            branch.expire()
         if detours:
             detours.end(detour)
         else:
@@ -120,6 +126,8 @@ def _start_timer(loop: Any, plain: Any, /, *args: Any, **options: Any) -> Any:
     activity.add_timer(loop, timer := plain(when, ring, **options))
     millis = round(max(0, min(1000 * (when - now), 1 << 30)))
     detour: Detour = Detour(loop, resume, lambda: over or timer.cancelled(), millis, bool(limits))
+    if branch and limits:
+        branch.add_deadline(detour.cancelled)
     if detours:
         detours.start(detour)
     return timer

@@ -4,7 +4,6 @@ import asyncio
 from collections.abc import Awaitable, Callable
 from typing import Any
 
-from caxton._engine import cancelled_waits
 from caxton._engine.invocation import Invocation
 from caxton._engine.loop_hooks import current_activity
 from caxton._engine.scheduler import LOCAL_KINDS
@@ -45,25 +44,21 @@ def start_local(live: Invocation, operation: Operation, work: Work) -> None:
 
 
 async def call_local(live: Invocation, operation: Operation, work: Work) -> Any:
+    if live.node_timeouts:
+        try:
+            await live.node_timeouts.hold(operation)
+        except asyncio.CancelledError:
+            if not live.ended.done:
+                start_local(live, operation, work)
+            abandon(live, operation)
+            raise
     if is_blocking():
         _register(live, operation)
         await observe(live, operation, meanwhile=lambda: _perform(live, operation, work))
     else:
-        if live.framework_keys and cancelled_waits.is_marked(operation):
-            await _expire_again(live, operation, work)
         start_local(live, operation, work)
         await observe(live, operation, sole=True)
     return operation.ended.result()
-
-
-async def _expire_again(live: Invocation, operation: Operation, work: Work | None = None) -> None:
-    try:
-        await cancelled_waits.await_cancellation(operation)
-    except asyncio.CancelledError:
-        if work and not live.ended.done:
-            start_local(live, operation, work)
-        abandon(live, operation)
-        raise
 
 
 def _register(live: Invocation, operation: Operation) -> None:
@@ -95,6 +90,8 @@ async def _perform(live: Invocation, operation: Operation, work: Work) -> None:
         value, recorded = await work(), True
     except OperationFailed as error:
         failure, recorded = error, True
+        if scope.framework:
+            scope.framework.failed(error)
     except Dropped:
         pass
     except GeneratorExit:
@@ -120,17 +117,22 @@ async def observe(
     live: Invocation, operation: Operation, sole: bool = False, meanwhile: Work | None = None
 ) -> None:
     """Returns when it is this outcome's turn. Cancelling the `sole` caller abandons it."""
+    try:
+        if not (timeouts := live.node_timeouts):
+            return await _observe(live, operation, meanwhile)
+        await timeouts.hold(operation)
+        with timeouts.waiting(operation):
+            await _observe(live, operation, meanwhile)
+        timeouts.observed(operation)
+    except asyncio.CancelledError:
+        if sole:
+            abandon(live, operation)
+        raise
+
+
+async def _observe(live: Invocation, operation: Operation, meanwhile: Work | None) -> None:
     scope, exchange = live.scope(), live.scheduler.exchange
     remote = operation.kind not in LOCAL_KINDS
-    if remote and sole and live.framework_keys and cancelled_waits.is_marked(operation):
-        await _expire_again(live, operation)
-    # A node may wait for a started operation again after its timeout.
-    node = (
-        live.framework_keys() if live.framework_keys and not (sole or operation.awaited) else None
-    )
-    operation.awaited = True
-    if node and cancelled_waits.is_marked(operation):
-        await cancelled_waits.await_cancellation(operation)
     with live.lock:
         live.check(scope)
         if operation.delivered:
@@ -149,12 +151,6 @@ async def observe(
             live.scheduler.advance(scope)
             await meanwhile()
         await live.suspend_caller(scope, waiter)
-    except asyncio.CancelledError:
-        if sole:
-            abandon(live, operation)
-        elif node and not live.ended.done:
-            cancelled_waits.note(node, operation)
-        raise
     finally:
         with live.lock:
             operation.waiters.remove(waiter)
@@ -180,7 +176,5 @@ def abandon(live: Invocation, operation: Operation) -> None:
     with live.lock:
         operation.abandon()
         operation.scope.queue.abandon(operation)
-        if live.framework_keys and (node := live.framework_keys()):
-            cancelled_waits.note(node, operation)
         if operation.kind == pb.ENTRY_KIND_SIGNAL and operation.delivered:
             live.scheduler.exchange.queue(pb.RunItem(key=operation.key, unread=True))

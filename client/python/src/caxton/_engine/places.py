@@ -5,10 +5,13 @@ from __future__ import annotations
 import asyncio
 import threading
 import zlib
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass, field
 from typing import NamedTuple
+
+from caxton._engine.branches import Branch
 
 
 @dataclass(eq=False)
@@ -57,6 +60,8 @@ class Place(NamedTuple):
     thread: tuple[int, ...] = (0,)
     # The timeouts of the thread since its last operation or job.
     expiries: int = 0
+    # Set only inside a framework's node.
+    branch: Branch | None = None
 
 
 START = Place()
@@ -70,7 +75,8 @@ def _digest(text: str) -> str:
 def fork() -> Place:
     """Moves to the place of a new task, and returns that at which its parent continues."""
     here = place.get()
-    place.set(Place(_digest(f"{here.after} {here.tasks}"), enclosing=here.enclosing))
+    after, branch = _digest(f"{here.after} {here.tasks}"), here.branch and Branch(here.branch)
+    place.set(Place(after, enclosing=here.enclosing, branch=branch))
     return here._replace(tasks=here.tasks + 1)
 
 
@@ -81,7 +87,22 @@ def fork_thread() -> Place:
     if path == START.thread:
         path = getattr(threading.current_thread(), "_caxton_place", START).thread
     place.set(here._replace(thread=(*path[:-1], path[-1] + 1), expiries=0))
-    return Place(thread=(*path, 0))
+    branch = current_branch()
+    return Place(thread=(*path, 0), branch=branch and Branch(branch))
+
+
+def current_branch() -> Branch | None:
+    return place.get().branch or getattr(threading.current_thread(), "_caxton_place", START).branch
+
+
+@contextmanager
+def in_node() -> Iterator[None]:
+    outer = place.get().branch
+    place.set(place.get()._replace(branch=Branch(outer)))
+    try:
+        yield
+    finally:
+        place.set(place.get()._replace(branch=outer))
 
 
 def count_expiry() -> None:
@@ -108,7 +129,7 @@ def locate(detour: Detour) -> None:
 def reach(key: str) -> tuple[Detour, ...]:
     """Moves past an operation, and returns the deadlines around it."""
     around = _pending(here := place.get())
-    place.set(Place(key, enclosing=around, thread=here.thread))
+    place.set(Place(key, enclosing=around, thread=here.thread, branch=here.branch))
     return around
 
 

@@ -15,7 +15,7 @@ from typing import Any
 
 from caxton._engine.invocation import Invocation
 from caxton._engine.markers import record_unordered
-from caxton._engine.places import Place, place
+from caxton._engine.places import Place, current_branch, place
 from caxton._log import log
 from caxton.errors import FinalFailure
 
@@ -79,6 +79,19 @@ class _PolledFuture(Future[Any]):
             job.done = polls.answer(self, job.series(sys._getframe(1)))
             return job.done
         return super().done()
+
+
+class _NodeFuture(Future[Any]):
+    def done(self) -> bool:
+        if not (done := super().done()) and (branch := current_branch()):
+            branch.expire()
+        return done
+
+
+def watch_node_polls(future: Any) -> None:
+    """In a framework's node, a job that is not done counts like a timeout."""
+    if type(future) is Future:
+        future.__class__ = _NodeFuture
 
 
 class Polls:

@@ -20,7 +20,7 @@ from caxton._engine.ticks import Ticks
 from caxton._protocol import pb
 from caxton._runtime import Promise, is_blocking
 from caxton.charge import Charge
-from caxton.errors import HandlerExit
+from caxton.errors import HandlerExit, OperationFailed
 
 _LOCK_SECONDS_MAX = 60
 
@@ -35,6 +35,9 @@ class Framework(Protocol):
 
     def check(self, operation: Operation) -> None:
         """Raises FinalFailure if this effect or child must not begin."""
+
+    def failed(self, error: OperationFailed) -> None:
+        """Notes the exception that the code gets for a recorded failure."""
 
     def unseen_failure(self) -> int:
         """The outcome number of a failure to which the calling code cannot be reacting, or 0."""
@@ -151,7 +154,7 @@ class Operation(Ticket):
     contests = 0
     # Its caller was cancelled, so nothing will read its outcome.
     abandoned = False
-    delivered = awaited = False
+    delivered = False
     # The stored result, after any reference to an object store has been resolved.
     data: bytes | Exception = b""
 

@@ -13,10 +13,11 @@ from typing import Any
 from langchain_core.runnables import RunnableConfig
 from langgraph.errors import GraphBubbleUp, GraphInterrupt
 
-from caxton._engine import cancelled_waits
 from caxton._engine.doubt import in_tool
 from caxton._engine.keys import KeySpace
 from caxton._engine.loop_hooks import own_executor
+from caxton._engine.node_timeouts import NodeTimeouts
+from caxton._engine.places import in_node
 from caxton._engine.scope import Operation
 from caxton._log import describe, log
 from caxton._runtime import is_blocking
@@ -26,6 +27,7 @@ from caxton.langgraph._served.answers import Answers
 from caxton.langgraph._served.calls import Slot
 from caxton.langgraph._served.checkpoints import Marks
 from caxton.langgraph._served.counters import Counts, counting
+from caxton.langgraph._served.except_clauses import may_have_shared
 from caxton.langgraph._served.nodes import Node, current_node
 from caxton.langgraph._served.restarts import Restarts
 from caxton.langgraph._served.streaming import Streams
@@ -59,6 +61,9 @@ class Execution:
         self._fatal: frozenset[str] = frozenset()
         # The `requests` of the nodes inside tools, by prefix.
         self._requests: dict[str, dict[object, str]] = {}
+        # The exceptions that the code has got, until the tool that got one has returned.
+        self._raised: dict[str, OperationFailed] = {}
+        self._live.node_timeouts = self._live.node_timeouts or NodeTimeouts(self._live.scheduler)
         self._pool = ThreadPoolExecutor(_THREADS, "caxton-node")
 
     @contextmanager
@@ -76,6 +81,9 @@ class Execution:
     def is_working(self) -> bool:
         return self._any_works(self._root.leaves())
 
+    def failed(self, error: OperationFailed) -> None:
+        self._raised[error.key] = error
+
     def unseen_failure(self) -> int:
         own = current_node.get(self._root).requests
         if not self._fatal and not own:
@@ -90,7 +98,13 @@ class Execution:
             return 0
         failures = self._live.history.failures
         latest_first = sorted(failures, key=failures.__getitem__, reverse=True)
-        return min((failures[key] for key in takewhile(is_unseen, latest_first)), default=0)
+        unseen = takewhile(lambda key: is_unseen(key) and not self._is_shared(key), latest_first)
+        return min((failures[key] for key in unseen), default=0)
+
+    def _is_shared(self, key: str) -> bool:
+        """A sibling that learns of a failure through a variable or an event may be its fallback."""
+        delivered = key not in self._live.scheduler.operations
+        return delivered and key in self._raised and may_have_shared(self._raised[key])
 
     def _related_calls(self) -> Iterator[str]:
         """Yields the running operations of all tools, and of the nodes around the caller."""
@@ -111,8 +125,6 @@ class Execution:
             self._restarts.check(node, operation)
             node.owner.calls.keep_failures()
             node.owner.calls.start_flush()
-            for each in node.lineage():
-                cancelled_waits.record(self._live.scheduler.exchange, each.round())
 
     def call(self, name: str, input: Any, start: Callable[[int], Any], is_async: bool) -> Any:
         number = self._claim("task", name, input).number
@@ -189,6 +201,8 @@ class Execution:
             if slot.place:
                 await calls.flush()
             result = await execute()
+            for own in node.round().keys:
+                self._raised.pop(own, None)
             await self._store_output(node)
             # The result of a sole tool is saved with its node, and may be retried with it.
             if parent.tool_count > 1 or is_blocking():
@@ -206,7 +220,8 @@ class Execution:
         own, pool = current_node.set(node), own_executor.set(self._pool)
         tool = in_tool.set(in_tool.get() or node.owner is not node)
         try:
-            yield
+            with in_node():
+                yield
         except GraphInterrupt as stop:
             if not node.is_foreign:
                 callers_round.raised.update((each.id, each) for each in stop.args[0])

@@ -1,0 +1,68 @@
+"""Tells whether the code that met a failure can have told a parallel node or tool about it."""
+
+import ast
+import builtins
+import linecache
+import sys
+from collections.abc import Iterator
+from functools import lru_cache
+from traceback import walk_tb
+from types import CodeType
+
+_FRAMEWORKS = {"langgraph", "langchain", "langchain_core", "deepagents"}
+_LIBRARIES = {"caxton", *_FRAMEWORKS, *sys.stdlib_module_names}
+# These calls log or clean up, or are operations that the history shows.
+_PRIVATE_CALLS = {
+    *dir(builtins),
+    *("getLogger", "debug", "info", "warning", "error", "exception", "critical"),
+    *("get", "close", "aclose"),
+    *("current_run", "step", "effect", "call", "say", "sleep"),
+} - {"set", "setattr"}
+
+
+def may_have_shared(error: BaseException) -> bool:
+    """It has not if it reached the framework through clauses that change nothing outside them."""
+    has_left = False
+    for frame, line in walk_tb(error.__traceback__):
+        package = frame.f_globals.get("__name__", "").partition(".")[0]
+        has_left |= package in _FRAMEWORKS
+        if package not in _LIBRARIES and _shares(frame.f_code, line):
+            return True
+    return not has_left
+
+
+@lru_cache(1024)
+def _shares(code: CodeType, line: int) -> bool:
+    if not (module := _parse(code.co_filename)):
+        return True
+    own = {*code.co_varnames, *code.co_cellvars}
+    return any(
+        _is_shared(node, own)
+        for block in ast.walk(module)
+        if isinstance(block, ast.Try | ast.TryStar)
+        and code.co_firstlineno <= block.lineno <= line <= (block.end_lineno or line)
+        for clause in (*block.handlers, *block.finalbody)
+        for node in _nodes(clause)
+    )
+
+
+@lru_cache(16)
+def _parse(file: str) -> ast.Module | None:
+    try:
+        return ast.parse(source) if (source := "".join(linecache.getlines(file))) else None
+    except SyntaxError:
+        return None
+
+
+def _nodes(node: ast.AST) -> Iterator[ast.AST]:
+    yield node
+    for child in () if isinstance(node, ast.Lambda) else ast.iter_child_nodes(node):
+        yield from _nodes(child)
+
+
+def _is_shared(node: ast.AST, own: set[str]) -> bool:
+    if isinstance(node, ast.Call):
+        name = getattr(node.func, "id", None) or getattr(node.func, "attr", "")
+        return name not in _PRIVATE_CALLS and not name[:1].isupper()
+    stores = isinstance(getattr(node, "ctx", None), ast.Store | ast.Del)
+    return stores and not isinstance(node, ast.Tuple) and getattr(node, "id", "") not in own

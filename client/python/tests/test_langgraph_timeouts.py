@@ -1,0 +1,203 @@
+"""A node that runs again takes the branch that its timeout took before."""
+
+import asyncio
+import itertools
+import random
+import threading
+import time
+from concurrent.futures import ThreadPoolExecutor, wait
+from contextlib import suppress
+
+import pytest
+from replays import replay
+from test_langgraph_serving import parallel
+
+from caxton import FinalFailure, RunFailed, current_run
+from caxton._engine import node_timeouts
+from caxton.langgraph import serve_graph
+
+SECONDS = 0.3
+
+
+async def wait_for(call):
+    with suppress(TimeoutError):
+        await asyncio.wait_for(call, SECONDS)
+        return True
+
+
+async def timeout(call):
+    with suppress(TimeoutError):
+        async with asyncio.timeout(SECONDS):
+            await call
+            return True
+
+
+async def wait_without_cancelling(call):
+    return (await asyncio.wait([asyncio.ensure_future(call)], timeout=SECONDS))[0]
+
+
+async def race(call):
+    task, timer = asyncio.ensure_future(call), asyncio.create_task(asyncio.sleep(SECONDS))
+    return task in (await asyncio.wait([task, timer], return_when=asyncio.FIRST_COMPLETED))[0]
+
+
+async def sleep_and_ask(call):
+    task = asyncio.ensure_future(call)
+    await asyncio.sleep(SECONDS)
+    return task.done()
+
+
+async def poll(call):
+    task = asyncio.ensure_future(call)
+    for _ in range(3):
+        if (await asyncio.wait([task], timeout=SECONDS / 3))[0]:
+            return True
+
+
+TIMERS = [wait_for, timeout, wait_without_cancelling, race, sleep_and_ask, poll]
+KINDS = ["step", "effect", "signal", "start_step"]
+
+
+def buyer(name, timer, kind, paid, served):
+    """The quote arrives only after the node has paid without it."""
+    has_paid = asyncio.Event()
+
+    async def quote(*_):
+        await has_paid.wait()
+
+    async def buy():
+        run = current_run().scope(name)
+        call = run.signal("quote", name) if kind == "signal" else getattr(run, kind)("quote", quote)
+        payee = (
+            "ann" if await timer((await call).result() if kind == "start_step" else call) else "bob"
+        )
+        await asyncio.wait_for(run.effect(f"pay-{payee}", lambda _: paid.append(payee)), 30)
+        has_paid.set()
+        await run.step("offer", served().handle(run.id).signal, name, 1)
+        return payee
+
+    return buy
+
+
+def run_twice(app, nodes):
+    """Each list of nodes' (timer, kind) pairs runs concurrently in one node."""
+    paid = []
+
+    def node(number, pairs):
+        buyers = [buyer(f"b{number}-{n}", *p, paid, lambda: served) for n, p in enumerate(pairs)]
+
+        async def buy(state):
+            payees = await asyncio.gather(*(each() for each in buyers))
+            replay(current_run())
+            return {"items": payees}
+
+        return buy
+
+    graph = parallel(**{f"n{n}": node(n, pairs) for n, pairs in enumerate(nodes)})
+    served = serve_graph(app, graph.compile(), name="g")
+    with app.worker():
+        result = served.submit_sync({"items": []}).result_sync(60)
+    assert result["items"] == paid == ["bob"] * sum(map(len, nodes))
+
+
+def test_every_kind_of_timeout_expires_again(app):
+    run_twice(app, [[pair] for pair in itertools.product(TIMERS, KINDS)])
+
+
+@pytest.mark.parametrize(
+    "seed", [0, *(pytest.param(n, marks=pytest.mark.long) for n in range(1, 12))]
+)
+def test_concurrent_timeouts_expire_again(app, seed):
+    print(f"seed {seed}")
+    rng = random.Random(seed)
+    sizes = [rng.randint(1, 6) for _ in range(rng.randint(1, 4))]
+    run_twice(app, [[(rng.choice(TIMERS), rng.choice(KINDS)) for _ in range(n)] for n in sizes])
+
+
+@pytest.mark.parametrize("timer", ["result", "wait", "done"])
+def test_the_timeout_of_a_thread_expires_again(app, timer):
+    paid, has_paid = [], threading.Event()
+
+    def is_in_time(job):
+        if timer == "wait":
+            return wait([job], SECONDS).done
+        if timer == "done":
+            time.sleep(SECONDS)
+            return job.done()
+        with suppress(TimeoutError):
+            return job.result(SECONDS)
+
+    def buy(state):
+        run = current_run().sync
+        with ThreadPoolExecutor() as pool:
+            payee = "ann" if is_in_time(pool.submit(run.step, "quote", has_paid.wait)) else "bob"
+            run.effect(f"pay-{payee}", lambda _: paid.append(payee))
+            has_paid.set()
+        replay(run)
+        return {"items": [payee]}
+
+    served = serve_graph(app, parallel(buy=buy).compile(), name="g")
+    with app.worker():
+        assert served.submit_sync({"items": []}).result_sync(30)["items"] == paid == ["bob"]
+
+
+def test_a_timeout_expires_again_although_the_node_then_awaited_the_result(app):
+    paid, is_late = [], asyncio.Event()
+
+    async def buy(state):
+        run = current_run()
+        task = asyncio.create_task(run.step("quote", is_late.wait))
+        price = "full" if await wait_without_cancelling(task) else "reduced"
+        is_late.set()
+        await task
+        await run.step("think", asyncio.sleep, SECONDS)
+        await run.effect(f"pay-{price}", lambda _: paid.append(price))
+        replay(run)
+
+    served = serve_graph(app, parallel(buy=buy).compile(), name="g")
+    with app.worker():
+        served.submit_sync({"items": []}).result_sync(30)
+    assert paid == ["reduced"]
+
+
+def test_a_deployment_that_removes_the_timeout_fails_the_run(app, monkeypatch):
+    monkeypatch.setattr(node_timeouts, "_GRACE_SECONDS", 0.5)
+    paid, limits, has_paid = [], [SECONDS, None, SECONDS], asyncio.Event()
+
+    async def buy(state):
+        run, payee = current_run(), "ann"
+        try:
+            await asyncio.wait_for(run.step("quote", has_paid.wait), limits.pop(0))
+        except TimeoutError:
+            payee = "bob"
+        await run.effect(f"pay-{payee}", lambda _: paid.append(payee))
+        has_paid.set()
+        if limits:
+            raise FinalFailure("bug")
+
+    served = serve_graph(app, parallel(buy=buy).compile(), name="g")
+    with app.worker():
+        with pytest.raises(RunFailed, match="bug"):
+            (handle := served.submit_sync({"items": []})).result_sync(30)
+        handle.resume_sync()
+        with pytest.raises(RunFailed, match="Restore that timeout"):
+            handle.result_sync(30)
+        handle.resume_sync()
+        handle.result_sync(30)
+    assert paid == ["bob"]
+
+
+def test_the_sleeps_of_a_batch_hold_back_no_other_item(app):
+    async def item(run, number):
+        await asyncio.sleep(number / 100)
+        await run.effect(f"pay-{number}", lambda _: time.sleep(0.1))
+
+    async def buy(state):
+        run = current_run()
+        await asyncio.gather(*(item(run, number) for number in range(20)))
+        await run.effect("report", lambda _: None)
+        return {"items": [key for key in run._live.history.entries if "caxton-late" in key]}
+
+    served = serve_graph(app, parallel(buy=buy).compile(), name="g")
+    with app.worker():
+        assert served.submit_sync({"items": []}).result_sync(30)["items"] == []
