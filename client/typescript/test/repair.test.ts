@@ -2,7 +2,15 @@
 import assert from "node:assert/strict";
 import { AsyncLocalStorage } from "node:async_hooks";
 import { test } from "node:test";
-import { App, FinalFailure, type Handle, KeyedAgent, type Run, RunFailed } from "caxton-sdk";
+import {
+  App,
+  FinalFailure,
+  type Handle,
+  KeyedAgent,
+  RetryAfter,
+  type Run,
+  RunFailed,
+} from "caxton-sdk";
 import { testServer } from "caxton-sdk/testing";
 import { z } from "zod";
 import { cases, gate, untilSuspended } from "./serving.js";
@@ -176,6 +184,30 @@ cases(1000, {
       await result(handle);
       assert.deepEqual([calls, await handle.paused()], [[true, kind], false]);
     }
+  },
+
+  async "a pause stops the short retries of a nested effect"({ submit, server }) {
+    let tries = 0;
+    let down = true;
+    const handle = await submit((run) =>
+      run.effect("tool", () =>
+        run.effect("pay", () => {
+          tries++;
+          if (down) throw new RetryAfter(50, "down", { charged: false });
+          return "paid";
+        }),
+      ),
+    );
+    await until(() => tries > 0);
+    await handle.pause();
+    await until(async () =>
+      JSON.stringify(await server.http("tasks/get", { task_id: handle.id })).includes(
+        "TASK_STATE_PENDING",
+      ),
+    );
+    down = false;
+    await handle.resume();
+    assert.equal(await result(handle), "paid");
   },
 
   async "a helper that fails before it is awaited fails only its own run"({ call }) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.caxton.client.agent.EffectFailed;
 import io.caxton.client.agent.FinalFailure;
+import io.caxton.client.agent.RetryAfter;
 import io.caxton.client.durable.ChildFailed;
 import io.caxton.client.durable.DurableRun;
 import io.caxton.client.durable.RunFailed;
@@ -12,10 +13,14 @@ import io.caxton.client.durable.RunHandle;
 import io.caxton.client.durable.Worker;
 import io.caxton.v1.RepairedEntry;
 import io.caxton.v1.Task;
+import io.caxton.v1.TaskState;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ResumeRunsTest extends WorkflowTestBase {
@@ -110,6 +115,38 @@ class ResumeRunsTest extends WorkflowTestBase {
     handle.resume();
     assertThat(handle.result(PATIENCE)).isEqualTo("pay");
     assertThat(calls).containsExactly("next", "pay");
+  }
+
+  @Test
+  @Tag("long")
+  void shouldPauseTheShortRetriesOfANestedEffect() throws Exception {
+    var tried = new AtomicBoolean();
+    RunHandle<String> handle =
+        start(
+            (run, input) ->
+                run.effect(
+                    "tool",
+                    String.class,
+                    tool ->
+                        run.effect(
+                            "pay",
+                            String.class,
+                            call -> {
+                              tried.set(true);
+                              if (down) {
+                                throw RetryAfter.release(Duration.ofMillis(50), "down");
+                              }
+                              return note("pay");
+                            })));
+    soon().untilTrue(tried);
+    handle.pause();
+    soon()
+        .until(
+            () -> client.tasks().get(handle.id()).join(),
+            task -> task.hasPause() && task.getState() == TaskState.TASK_STATE_PENDING);
+    down = false;
+    handle.resume();
+    assertThat(handle.result(PATIENCE)).isEqualTo("pay");
   }
 
   @Test
