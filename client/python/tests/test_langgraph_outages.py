@@ -5,7 +5,7 @@ import logging
 import random
 import re
 import time
-from contextlib import nullcontext
+from contextlib import contextmanager, nullcontext
 
 import pytest
 from langchain.agents import create_agent
@@ -116,7 +116,7 @@ def test_only_a_tools_own_sub_agent_counts_as_its_fallback(app, falls_back):
 
 
 @pytest.mark.parametrize("as_tools", [False, True])
-@pytest.mark.parametrize("channel", ["event", "variable", "gathered"])
+@pytest.mark.parametrize("channel", ["event", "variable", "gathered", "manager"])
 def test_a_sibling_that_is_told_of_a_failure_may_be_its_fallback(app, channel, as_tools):
     down, paid, failed, flags = [True], [], asyncio.Event(), {}
 
@@ -130,11 +130,20 @@ def test_a_sibling_that_is_told_of_a_failure_may_be_its_fallback(app, channel, a
         payment = current_run().effect("pay", send)
         if channel == "gathered":
             flags["failed"], *_ = await asyncio.gather(payment, return_exceptions=True)
-            await until_async(lambda: paid)
             if flags["failed"]:
                 raise flags["failed"]
+        elif channel == "manager":
+            with tracked():
+                await payment
         else:
             await (with_event if channel == "event" else with_variable)(payment)
+
+    @contextmanager
+    def tracked():
+        try:
+            yield
+        finally:
+            flags["failed"] = bool(down)
 
     async def with_event(payment):
         try:

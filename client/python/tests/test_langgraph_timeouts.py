@@ -9,6 +9,7 @@ from concurrent.futures import ThreadPoolExecutor, wait
 from contextlib import suppress
 
 import pytest
+from langgraph.func import task
 from replays import replay
 from test_langgraph_serving import parallel
 
@@ -37,37 +38,42 @@ async def wait_without_cancelling(call):
 
 
 async def race(call):
-    task, timer = asyncio.ensure_future(call), asyncio.create_task(asyncio.sleep(SECONDS))
-    return task in (await asyncio.wait([task, timer], return_when=asyncio.FIRST_COMPLETED))[0]
+    job, timer = asyncio.ensure_future(call), asyncio.create_task(asyncio.sleep(SECONDS))
+    return job in (await asyncio.wait([job, timer], return_when=asyncio.FIRST_COMPLETED))[0]
 
 
 async def sleep_and_ask(call):
-    task = asyncio.ensure_future(call)
+    job = asyncio.ensure_future(call)
     await asyncio.sleep(SECONDS)
-    return task.done()
+    return job.done()
 
 
 async def poll(call):
-    task = asyncio.ensure_future(call)
+    job = asyncio.ensure_future(call)
     for _ in range(3):
-        if (await asyncio.wait([task], timeout=SECONDS / 3))[0]:
+        if (await asyncio.wait([job], timeout=SECONDS / 3))[0]:
             return True
 
 
 TIMERS = [wait_for, timeout, wait_without_cancelling, race, sleep_and_ask, poll]
-KINDS = ["step", "effect", "signal", "start_step"]
+KINDS = ["step", "effect", "signal", "start_step", "task", "subgraph"]
 
 
 def buyer(name, timer, kind, paid, served):
     """The quote arrives only after the node has paid without it."""
     has_paid = asyncio.Event()
 
-    async def quote(*_):
+    async def quote(_=None):
         await has_paid.wait()
 
     async def buy():
         run = current_run().scope(name)
-        call = run.signal("quote", name) if kind == "signal" else getattr(run, kind)("quote", quote)
+        if kind == "task":
+            call = task(name=name)(quote)()
+        elif kind == "subgraph":
+            call = parallel(**{name: quote}).compile().ainvoke({"items": []})
+        else:
+            call = getattr(run, kind)("quote", name if kind == "signal" else quote)
         payee = (
             "ann" if await timer((await call).result() if kind == "start_step" else call) else "bob"
         )
@@ -146,10 +152,10 @@ def test_a_timeout_expires_again_although_the_node_then_awaited_the_result(app):
 
     async def buy(state):
         run = current_run()
-        task = asyncio.create_task(run.step("quote", is_late.wait))
-        price = "full" if await wait_without_cancelling(task) else "reduced"
+        job = asyncio.create_task(run.step("quote", is_late.wait))
+        price = "full" if await wait_without_cancelling(job) else "reduced"
         is_late.set()
-        await task
+        await job
         await run.step("think", asyncio.sleep, SECONDS)
         await run.effect(f"pay-{price}", lambda _: paid.append(price))
         replay(run)
@@ -194,10 +200,59 @@ def test_the_sleeps_of_a_batch_hold_back_no_other_item(app):
 
     async def buy(state):
         run = current_run()
-        await asyncio.gather(*(item(run, number) for number in range(20)))
+        jobs = []
+        for number in range(20):
+            jobs.append(asyncio.create_task(item(run, number)))
+            await asyncio.sleep(0.01)
+        await asyncio.gather(*jobs)
         await run.effect("report", lambda _: None)
         return {"items": [key for key in run._live.history.entries if "caxton-late" in key]}
 
     served = serve_graph(app, parallel(buy=buy).compile(), name="g")
     with app.worker():
         assert served.submit_sync({"items": []}).result_sync(30)["items"] == []
+
+
+def test_a_progress_loop_accepts_items_that_are_slower_in_a_replay(app):
+    paid = []
+
+    async def item(run, number):
+        await asyncio.sleep(0 if run.attempt == 1 else 2 * SECONDS)
+        await run.effect(f"pay-{number}", lambda _: time.sleep(2 * SECONDS) or paid.append(number))
+
+    async def buy(state):
+        run = current_run()
+        pending, ticks = {asyncio.create_task(item(run, n)) for n in range(3)}, itertools.count()
+        while pending:
+            _, pending = await asyncio.wait(pending, timeout=SECONDS)
+            await run.effect(f"progress-{next(ticks)}", lambda _: None)
+        replay(run)
+        await run.effect("report", lambda _: None)
+
+    served = serve_graph(app, parallel(buy=buy).compile(), name="g")
+    with app.worker():
+        served.submit_sync({"items": []}).result_sync(30)
+    assert sorted(paid) == [0, 1, 2]
+
+
+@pytest.mark.parametrize("kind", ["task", "subgraph"])
+def test_a_replay_may_skip_the_call_that_followed_a_timeout(app, kind):
+    calls, has_warned = [], asyncio.Event()
+
+    async def warn(state=None):
+        await current_run().effect("warn", lambda _: calls.append("warn"))
+
+    async def buy(state):
+        run = current_run()
+        job = asyncio.create_task(run.step("quote", has_warned.wait))
+        if not await wait_without_cancelling(job):
+            await (task(warn)() if kind == "task" else parallel(w=warn).compile().ainvoke(state))
+        has_warned.set()
+        await job
+        replay(run)
+        await run.effect("pay", lambda _: calls.append("pay"))
+
+    served = serve_graph(app, parallel(buy=buy).compile(), name="g")
+    with app.worker():
+        served.submit_sync({"items": []}).result_sync(30)
+    assert calls == ["warn", "pay"]

@@ -1,4 +1,4 @@
-"""Tells which operations a timer in a framework's node has given up on."""
+"""Tells which operations the code of a framework's node has given up waiting for."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ import asyncio
 import contextlib
 import itertools
 import math
+import threading
 import time
 from collections.abc import Callable, Iterator
 
@@ -15,21 +16,28 @@ _numbers = itertools.count()
 
 
 class Wait:
-    """An operation that a node has begun."""
+    """An operation, task or subgraph that a node has begun."""
 
-    # When its outcome was observed, and when a timer or a cancellation first preceded that.
-    observed = expired = math.inf
-    # It was a timer, and not only a cancellation.
+    # How many timeouts and cancellations have preceded its outcome.
+    expiries = 0
+    # When the first of them came, and when the outcome was observed.
+    expired = observed = math.inf
+    # One of them was a timeout.
     timed = False
+    # Its branch can run other code meanwhile, as the reader of a subgraph's stream does.
+    streams = False
+    # It has been held back for as long as necessary.
     released = False
 
-    def __init__(self, key: str, branch: Branch) -> None:
-        self.key, self.branch = key, branch
+    def __init__(self, key: str, branch: Branch, rounds: int) -> None:
+        self.key, self.branch, self.rounds = key, branch, rounds
         self.number, self.begun = next(_numbers), time.monotonic()
         self.changed: Promise[None] = Promise()
+        self._lock = threading.Lock()
 
     def notify(self) -> None:
-        changed, self.changed = self.changed, Promise()
+        with self._lock:
+            changed, self.changed = self.changed, Promise()
         changed.set(None)
 
 
@@ -38,7 +46,6 @@ class Branch:
 
     def __init__(self, parent: Branch | None) -> None:
         self.parent, self.number = parent, next(_numbers)
-        self.root: Branch | None = parent and (parent.root or parent)
         self.begun = time.monotonic()
         # What it and its descendants wait for, each with the branch that waits.
         self._waits: set[tuple[Wait, Branch]] = set()
@@ -53,6 +60,10 @@ class Branch:
             yield branch
             branch = branch.parent
 
+    def root(self) -> Branch:
+        """Stands for one execution of a node of the outermost graph."""
+        return [*self._lineage()][-1]
+
     @contextlib.contextmanager
     def waiting(self, wait: Wait) -> Iterator[None]:
         for branch in self._lineage():
@@ -60,8 +71,7 @@ class Branch:
         try:
             yield
         except asyncio.CancelledError:
-            for branch in self._lineage():
-                branch._give_up(wait)
+            _give_up(wait, *self._lineage())
             raise
         finally:
             for branch in self._lineage():
@@ -70,18 +80,15 @@ class Branch:
     def add_deadline(self, is_over: Callable[[], bool]) -> None:
         self._deadlines = [*(each for each in self._deadlines if not each()), is_over]
 
-    def expire(self) -> None:
-        for wait, waiter in list(self._waits):
+    def expire(self, awaited: Branch | None = None) -> None:
+        """Notes that its wait for this descendant, or for any, has timed out."""
+        for wait, waiter in list((awaited or self)._waits):
             inner = itertools.takewhile(lambda each: each is not self, waiter._lineage())
             # Holding up a wait that has its own deadline could make that one expire.
-            if all(is_over() for each in inner for is_over in each._deadlines):
+            has_deadline = any(not is_over() for each in inner for is_over in each._deadlines)
+            if not has_deadline and not (wait.streams and waiter is self):
                 wait.timed = True
-                self._give_up(wait)
-
-    def _give_up(self, wait: Wait) -> None:
-        self._late.setdefault(wait, next(_numbers))
-        wait.expired = min(wait.expired, time.monotonic())
-        wait.notify()
+                _give_up(wait, self)
 
     def take_late(self, before: int) -> set[Wait]:
         """Returns the waits whose lateness can have led to an operation with this number."""
@@ -93,3 +100,11 @@ class Branch:
                     del branch._late[wait]
             before = branch.number
         return late
+
+
+def _give_up(wait: Wait, *branches: Branch) -> None:
+    for branch in branches:
+        branch._late.setdefault(wait, next(_numbers))
+    wait.expiries += 1
+    wait.expired = min(wait.expired, time.monotonic())
+    wait.notify()

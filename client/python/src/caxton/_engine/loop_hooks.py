@@ -15,7 +15,7 @@ from typing import Any, Protocol
 
 from caxton._engine.call_sites import branch_site, call_site
 from caxton._engine.places import Detour, Expiry, Place, fork, place
-from caxton._engine.task_order import NumberedTask, order_sets
+from caxton._engine.task_order import NodeTask, NumberedTask, order_sets
 from caxton._engine.wake_order import ConditionWait, Threads
 from caxton._runtime import Promise
 
@@ -95,7 +95,7 @@ def _start_timer(loop: Any, plain: Any, /, *args: Any, **options: Any) -> Any:
     # The timer of a limiter object serves all runs.
     own = owner is None or asyncio.isfuture(owner) or "asyncio" in type(owner).__module__
     detours = activity.detours if limits or (own and not activity.in_call) else None
-    branch = place.get().branch if detours else None
+    branch = place.get().branch if limits else None
     if branch and races:
         branch = branch.parent
     over = False
@@ -126,7 +126,7 @@ def _start_timer(loop: Any, plain: Any, /, *args: Any, **options: Any) -> Any:
     activity.add_timer(loop, timer := plain(when, ring, **options))
     millis = round(max(0, min(1000 * (when - now), 1 << 30)))
     detour: Detour = Detour(loop, resume, lambda: over or timer.cancelled(), millis, bool(limits))
-    if branch and limits:
+    if branch:
         branch.add_deadline(detour.cancelled)
     if detours:
         detours.start(detour)
@@ -155,7 +155,8 @@ def _create_task(loop: Any, plain: Any, coro: Any, **options: Any) -> Any:
     parent, site = fork(), branch_site.set(call_site())
     try:
         if not loop.get_task_factory():
-            return NumberedTask(number, coro, loop=loop, **options)
+            kind = NodeTask if parent.branch else NumberedTask
+            return kind(number, coro, loop=loop, **options)
         task = plain(coro, **options)
     finally:
         place.set(parent)

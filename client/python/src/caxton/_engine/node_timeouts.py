@@ -6,9 +6,9 @@ recorded instead, and are held back when the node runs again.
 
 import contextlib
 import json
-import math
 import time
 from collections import defaultdict
+from collections.abc import Iterator
 from typing import Any
 
 from caxton._engine.branches import Branch, Wait
@@ -39,14 +39,15 @@ class NodeTimeouts:
     def __init__(self, scheduler: Scheduler) -> None:
         self._scheduler, self._history = scheduler, scheduler.root.history
         self._waits: dict[str, Wait] = {}
-        self._held: set[Wait] = set()
-        # The waits that were held back in vain, by the outermost node.
+        # The waits that are held back, by the call that releases them.
+        self._held: dict[str, set[Wait]] = defaultdict(set)
+        # Those that were held back in vain, by the outermost node.
         self._missed: dict[Branch, list[Wait]] = defaultdict(list)
-        # For each operation, the records of the calls that began before its outcome.
-        self._preceded: dict[str, list[Any]] = defaultdict(list)
-        # For each operation that was observed after a timeout, how long to wait for that timeout.
+        # For each wait, the record of the last call that began before its outcome.
+        self._preceded: dict[str, Any] = {}
+        # For each one that was observed after a timeout, how long to wait for that timeout.
         self._delays: dict[str, float] = {}
-        self._count = 0
+        self._count, self._warned = 0, False
         while entry := self._history.entries.get(f"{_PREFIX}{self._count}"):
             self._learn(json.loads(entry.result))
 
@@ -54,40 +55,35 @@ class NodeTimeouts:
         record["key"] = f"{_PREFIX}{self._count}"
         self._count += 1
         self._delays |= record["delays"]
-        for key in record["pending"]:
-            self._preceded[key].append(record)
+        self._preceded |= dict.fromkeys(record["expiries"], record)
 
     def began(self, operation: Operation) -> None:
         """Is called with the invocation's lock. Raises FinalFailure if it must not begin."""
         if not operation.scope.owner and (branch := current_branch()):
-            self._waits[operation.key] = Wait(operation.key, branch)
-            for held in self._held:
-                if not self._missing(held):
-                    held.notify()
+            self._waits[operation.key] = Wait(operation.key, branch, operation.rounds)
+            for held in self._held.pop(operation.key, ()):
+                held.notify()
         outer = operation
         while outer.scope.owner:
             outer = outer.scope.owner
         if operation.kind not in ACTING_KINDS or not (call := self._waits.get(outer.key)):
             return
         late = [w for w in call.branch.take_late(call.number) if self._waits[w.key] is w]
-        if operation.key not in self._history.entries:
-            self._check(call)
-            if late:
-                self._record(call, late)
-
-    def _check(self, call: Wait) -> None:
-        for wait in self._missed.get(call.branch.root or call.branch, ()):
-            for record in self._missing(wait):
-                if record["timed"]:
-                    raise FinalFailure(_REPLACED.format(call.key, record["call"], wait.key))
+        if operation.key in self._history.entries:
+            return
+        for wait in self._missed.get(call.branch.root(), ()):
+            if (record := self._missing(wait)) and record["timed"]:
+                raise FinalFailure(_REPLACED.format(call.key, record["call"], wait.key))
+        if late:
+            self._record(call, sorted(late, key=lambda wait: wait.key))
 
     def _record(self, call: Wait, late: list[Wait]) -> None:
         record = {
             "call": call.key,
-            "seconds": round(call.begun - (call.branch.root or call.branch).begun, 3),
+            "seconds": round(call.begun - call.branch.root().begun, 3),
             # A cancellation that followed a failure does not recur once a resume has retried that.
             "timed": any(wait.timed for wait in late) or not self._history.failures,
-            "pending": sorted(wait.key for wait in late if wait.observed > call.begun),
+            "expiries": {w.key: w.expiries for w in late if w.observed > call.begun},
             # The delay is never longer than the real one, which has met any other deadline.
             "delays": {
                 w.key: round(min(w.observed - w.begun, 2 * (w.expired - w.begun) + 1), 3)
@@ -99,57 +95,58 @@ class NodeTimeouts:
         record_unordered(self._scheduler.exchange, key, json.dumps(record).encode())
         self._learn(record)
 
-    def _missing(self, wait: Wait) -> list[Any]:
-        """Returns the records of the calls that must begin again before this outcome."""
-        return [
-            record
-            for record in self._preceded.get(wait.key, ())
-            if not (call := self._waits.get(record["call"])) or call.number < wait.number
-        ]
+    def _missing(self, wait: Wait) -> Any:
+        """Returns the record of a timeout that has not recurred, and whose call has not begun."""
+        record = self._preceded.get(wait.key)
+        if not record or wait.expiries >= record["expiries"][wait.key]:
+            return None
+        call = self._waits.get(record["call"])
+        has_begun = call and call.branch.root() is wait.branch.root() and call.rounds >= wait.rounds
+        return None if has_begun else record
 
-    def waiting(self, operation: Operation) -> contextlib.AbstractContextManager[None]:
-        wait, branch = self._waits.get(operation.key), current_branch()
+    @contextlib.contextmanager
+    def unit(self, key: str, rounds: int, streams: bool) -> Iterator[None]:
+        """Treats a task or subgraph, whose result the framework saves, like an operation."""
+        if branch := current_branch():
+            wait = self._waits[key] = Wait(key, branch, rounds)
+            wait.streams = streams
+        with self.waiting(key):
+            yield
+        self.observed(key)
+
+    def waiting(self, key: str) -> contextlib.AbstractContextManager[None]:
+        wait, branch = self._waits.get(key), current_branch()
         return branch.waiting(wait) if wait and branch else contextlib.nullcontext()
 
-    def observed(self, operation: Operation) -> None:
-        if wait := self._waits.get(operation.key):
+    def observed(self, key: str) -> None:
+        if wait := self._waits.get(key):
             wait.observed = min(wait.observed, time.monotonic())
 
-    async def hold(self, operation: Operation) -> None:
+    def was_late(self, key: str) -> bool:
+        return key in self._preceded or key in self._delays
+
+    async def hold(self, key: str) -> None:
         """Returns when the code may observe this outcome."""
-        if not (wait := self._waits.get(operation.key)) or wait.released:
+        if not (wait := self._waits.get(key)) or wait.released:
             return
-        with self.waiting(operation):
-            if missing := self._missing(wait):
-                last = missing[-1]
-                if wait not in self._held:
-                    log.warning(_AGAIN, self._history.run_id, wait.key, last["call"], last["key"])
-                await self._await_calls(wait, wait.begun + 2 * last["seconds"] + _GRACE_SECONDS)
-            elif wait.key in self._delays:
-                await self._await_timer(wait, wait.begun + self._delays[wait.key])
-        wait.released = True
-
-    async def _await_calls(self, wait: Wait, end: float) -> None:
-        while True:
+        end = wait.begun + self._delays.get(key, 0)
+        if record := self._missing(wait):
+            if not self._warned:
+                log.warning(_AGAIN, self._history.run_id, key, record["call"], record["key"])
+            self._warned = True
+            end = wait.begun + 2 * record["seconds"] + _GRACE_SECONDS
+        elif wait.expiries or key in self._preceded:
+            end = 0
+        endings = self._scheduler.ended, self._scheduler.closed
+        while (left := end - time.monotonic()) > 0 and not any(each.done for each in endings):
             with self._scheduler.lock:
-                if not self._missing(wait):
-                    self._held.discard(wait)
-                    return
-                self._held.add(wait)
-                changed = wait.changed
-            if self._is_over(end):
-                self._missed[wait.branch.root or wait.branch].append(wait)
-                return
-            await changed.wait_or(*self._endings(), seconds=end - time.monotonic())
-
-    async def _await_timer(self, wait: Wait, end: float) -> None:
-        changed = wait.changed
-        if wait.expired == math.inf and not self._is_over(end):
-            await changed.wait_or(*self._endings(), seconds=end - time.monotonic())
-        await sleep(max(0, min(end, wait.expired + _REACTION_SECONDS) - time.monotonic()))
-
-    def _endings(self) -> tuple[Any, ...]:
-        return self._scheduler.ended, self._scheduler.closed
-
-    def _is_over(self, end: float) -> bool:
-        return time.monotonic() >= end or any(each.done for each in self._endings())
+                changed, missing = wait.changed, self._missing(wait)
+                if missing:
+                    self._held[missing["call"]].add(wait)
+            if not missing and (record or wait.expiries):
+                await sleep(min(left, _REACTION_SECONDS))
+                break
+            await changed.wait_or(*endings, seconds=left)
+        if self._missing(wait):
+            self._missed[wait.branch.root()].append(wait)
+        wait.released = True

@@ -45,8 +45,10 @@ def start_local(live: Invocation, operation: Operation, work: Work) -> None:
 
 async def call_local(live: Invocation, operation: Operation, work: Work) -> Any:
     if live.node_timeouts:
+        # A call that the node will cancel again must not be made again.
         try:
-            await live.node_timeouts.hold(operation)
+            with live.node_timeouts.waiting(operation.key):
+                await live.node_timeouts.hold(operation.key)
         except asyncio.CancelledError:
             if not live.ended.done:
                 start_local(live, operation, work)
@@ -120,10 +122,10 @@ async def observe(
     try:
         if not (timeouts := live.node_timeouts):
             return await _observe(live, operation, meanwhile)
-        await timeouts.hold(operation)
-        with timeouts.waiting(operation):
+        with timeouts.waiting(operation.key):
+            await timeouts.hold(operation.key)
             await _observe(live, operation, meanwhile)
-        timeouts.observed(operation)
+        timeouts.observed(operation.key)
     except asyncio.CancelledError:
         if sole:
             abandon(live, operation)

@@ -9,9 +9,12 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass, field
+from types import FrameType
 from typing import NamedTuple
 
 from caxton._engine.branches import Branch
+
+_LIBRARIES = {"asyncio", "concurrent", "anyio", "caxton", "langgraph", "langchain_core"}
 
 
 @dataclass(eq=False)
@@ -93,6 +96,13 @@ def fork_thread() -> Place:
 
 def current_branch() -> Branch | None:
     return place.get().branch or getattr(threading.current_thread(), "_caxton_place", START).branch
+
+
+def note_poll(caller: FrameType, awaited: Branch | None = None) -> None:
+    """In a framework's node, a `done()` that returns False to the user counts as a timeout."""
+    package = caller.f_globals.get("__name__", "").partition(".")[0]
+    if package not in _LIBRARIES and (branch := current_branch()):
+        branch.expire(awaited)
 
 
 @contextmanager

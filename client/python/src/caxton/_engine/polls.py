@@ -15,7 +15,7 @@ from typing import Any
 
 from caxton._engine.invocation import Invocation
 from caxton._engine.markers import record_unordered
-from caxton._engine.places import Place, current_branch, place
+from caxton._engine.places import Place, note_poll, place
 from caxton._log import log
 from caxton.errors import FinalFailure
 
@@ -81,17 +81,16 @@ class _PolledFuture(Future[Any]):
         return super().done()
 
 
-class _NodeFuture(Future[Any]):
+class NodeFuture(Future[Any]):
     def done(self) -> bool:
-        if not (done := super().done()) and (branch := current_branch()):
-            branch.expire()
+        if not (done := super().done()):
+            note_poll(sys._getframe(1))
         return done
 
 
 def watch_node_polls(future: Any) -> None:
-    """In a framework's node, a job that is not done counts like a timeout."""
     if type(future) is Future:
-        future.__class__ = _NodeFuture
+        future.__class__ = NodeFuture
 
 
 class Polls:

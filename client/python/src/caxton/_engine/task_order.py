@@ -5,9 +5,11 @@ normally depends on memory addresses.
 """
 
 import asyncio
+import sys
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 
+from caxton._engine.places import note_poll, place
 from caxton.errors import HandlerExit
 
 
@@ -24,6 +26,19 @@ class NumberedTask(asyncio.Task[Any]):
 
     def __hash__(self) -> int:
         return self._hash
+
+
+class NodeTask(NumberedTask):
+    """A task of a framework's node."""
+
+    def __init__(self, *args: Any, **options: Any) -> None:
+        self._branch = place.get().branch
+        super().__init__(*args, **options)
+
+    def done(self) -> bool:
+        if not (done := super().done()):
+            note_poll(sys._getframe(1), self._branch)
+        return done
 
 
 class _FactoryTasks(set[Any]):

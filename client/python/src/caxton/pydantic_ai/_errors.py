@@ -34,7 +34,7 @@ class ModelCallFailed(EffectFailed, ModelAPIError):
 
 
 class AgentEffect(Effect):
-    """Counts a timeout as a failed try, so that the agent's own error handling applies."""
+    """Counts a timeout as a failed try for the agent to handle, unless a tool has read its key."""
 
     is_tool: bool
     usage: ToolUsage

@@ -1,7 +1,6 @@
 """Tells whether the code that met a failure can have told a parallel node or tool about it."""
 
 import ast
-import builtins
 import linecache
 import sys
 from collections.abc import Iterator
@@ -13,11 +12,11 @@ _FRAMEWORKS = {"langgraph", "langchain", "langchain_core", "deepagents"}
 _LIBRARIES = {"caxton", *_FRAMEWORKS, *sys.stdlib_module_names}
 # These calls log or clean up, or are operations that the history shows.
 _PRIVATE_CALLS = {
-    *dir(builtins),
+    *("str", "repr", "int", "len", "type", "isinstance", "getattr", "print", "open", "timeout"),
     *("getLogger", "debug", "info", "warning", "error", "exception", "critical"),
     *("get", "close", "aclose"),
     *("current_run", "step", "effect", "call", "say", "sleep"),
-} - {"set", "setattr"}
+}
 
 
 def may_have_shared(error: BaseException) -> bool:
@@ -36,14 +35,21 @@ def _shares(code: CodeType, line: int) -> bool:
     if not (module := _parse(code.co_filename)):
         return True
     own = {*code.co_varnames, *code.co_cellvars}
-    return any(
-        _is_shared(node, own)
-        for block in ast.walk(module)
-        if isinstance(block, ast.Try | ast.TryStar)
-        and code.co_firstlineno <= block.lineno <= line <= (block.end_lineno or line)
-        for clause in (*block.handlers, *block.finalbody)
-        for node in _nodes(clause)
-    )
+    clauses: list[ast.AST] = []
+    around = [
+        each
+        for each in ast.walk(module)
+        if isinstance(each, ast.stmt | ast.ExceptHandler)
+        and code.co_firstlineno <= each.lineno <= line <= (each.end_lineno or line)
+    ]
+    for block in around:
+        if isinstance(block, ast.Try | ast.TryStar):
+            clauses += *block.handlers, *block.finalbody
+        elif isinstance(block, ast.With | ast.AsyncWith):
+            clauses += block.items
+    kinds = set(map(type, around))
+    was_kept = ast.Raise in kinds and ast.ExceptHandler not in kinds
+    return was_kept or any(_is_shared(node, own) for each in clauses for node in _nodes(each))
 
 
 @lru_cache(16)

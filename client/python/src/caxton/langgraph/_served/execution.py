@@ -5,7 +5,7 @@ import sys
 import time
 from collections.abc import Awaitable, Callable, Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from functools import partial
 from itertools import takewhile
 from typing import Any
@@ -20,7 +20,7 @@ from caxton._engine.node_timeouts import NodeTimeouts
 from caxton._engine.places import in_node
 from caxton._engine.scope import Operation
 from caxton._log import describe, log
-from caxton._runtime import is_blocking
+from caxton._runtime import is_blocking, run_sync
 from caxton.errors import FinalFailure, HandlerExit, LeaseLost, OperationFailed
 from caxton.langgraph._served import hooks
 from caxton.langgraph._served.answers import Answers
@@ -28,6 +28,7 @@ from caxton.langgraph._served.calls import Slot
 from caxton.langgraph._served.checkpoints import Marks
 from caxton.langgraph._served.counters import Counts, counting
 from caxton.langgraph._served.except_clauses import may_have_shared
+from caxton.langgraph._served.identity import fingerprint
 from caxton.langgraph._served.nodes import Node, current_node
 from caxton.langgraph._served.restarts import Restarts
 from caxton.langgraph._served.streaming import Streams
@@ -63,7 +64,8 @@ class Execution:
         self._requests: dict[str, dict[object, str]] = {}
         # The exceptions that the code has got, until the tool that got one has returned.
         self._raised: dict[str, OperationFailed] = {}
-        self._live.node_timeouts = self._live.node_timeouts or NodeTimeouts(self._live.scheduler)
+        self._timeouts = self._live.node_timeouts or NodeTimeouts(self._live.scheduler)
+        self._live.node_timeouts = self._timeouts
         self._pool = ThreadPoolExecutor(_THREADS, "caxton-node")
 
     @contextmanager
@@ -86,7 +88,7 @@ class Execution:
 
     def unseen_failure(self) -> int:
         own = current_node.get(self._root).requests
-        if not self._fatal and not own:
+        if not self._live.history.failures or not (self._fatal or own):
             return 0
 
         def is_unseen(key: str) -> bool:
@@ -127,8 +129,25 @@ class Execution:
             node.owner.calls.start_flush()
 
     def call(self, name: str, input: Any, start: Callable[[int], Any], is_async: bool) -> Any:
-        number = self._claim("task", name, input).number
-        return current_node.get().owner.tasks.call(number, partial(start, number), is_async)
+        slot, lifetime = self._claim("task", name, input), ExitStack()
+        key = self._begin_unit(slot, lifetime)
+        hold = (
+            (lambda: run_sync(self._timeouts.hold(key))) if self._timeouts.was_late(key) else None
+        )
+        tasks = current_node.get().owner.tasks
+        result = tasks.call(slot.number, partial(start, slot.number), is_async, hold)
+        result.add_done_callback(lambda _: lifetime.close())
+        return result
+
+    async def hold_subgraph(self, number: int, lifetime: ExitStack) -> None:
+        slot = current_node.get().owner.calls.slots["graph", number]
+        await self._timeouts.hold(self._begin_unit(slot, lifetime))
+
+    def _begin_unit(self, slot: Slot, lifetime: ExitStack) -> str:
+        node = current_node.get()
+        key = f"{node.prefix}{slot.kind}-{fingerprint(slot.name, slot.place)[:12]}"
+        lifetime.enter_context(self._timeouts.unit(key, node.round().rounds, slot.kind == "graph"))
+        return key
 
     def start_subgraph(self, input: Any) -> int:
         number = self._claim("graph", None, input).number

@@ -7,6 +7,7 @@ Outside a served graph, the wrappers only pass the call on.
 import asyncio
 from collections.abc import Awaitable, Callable, Sequence
 from concurrent.futures import Future
+from contextlib import ExitStack
 from contextvars import ContextVar
 from dataclasses import dataclass, replace
 from functools import cache, partial
@@ -61,6 +62,7 @@ class Host(Protocol):
     async def run_tool(self, call: Any, execute: Callable[[], Awaitable[Any]]) -> Any: ...
     def call(self, name: str, input: Any, start: Callable[[int], Any], is_async: bool) -> Any: ...
     def start_subgraph(self, input: Any) -> int: ...
+    async def hold_subgraph(self, number: int, lifetime: ExitStack) -> None: ...
     def channels(self, config: RunnableConfig, declared: Any) -> Any: ...
     def interrupt(self, plain: Callable[..., Any], value: Any, response_schema: Any) -> Any: ...
 
@@ -73,13 +75,15 @@ def install() -> None:
     try:
         runner: Any = import_module("langgraph.pregel._runner")
         tools: Any = import_module("langgraph.prebuilt").ToolNode
-        loop: Any = import_module("langgraph.pregel._loop").PregelLoop
+        loops: Any = import_module("langgraph.pregel._loop")
         hooks: list[tuple[Any, str, Any]] = [
             (runner, "arun_with_retry", _run),
             (runner, "run_with_retry", _on_thread(_run)),
             (tools, "_arun_one", _run_tool),
             (tools, "_run_one", _on_thread(_run_tool)),
-            (loop, "__init__", _start_graph),
+            (loops.PregelLoop, "__init__", _start_graph),
+            (loops.AsyncPregelLoop, "__aenter__", _enter_graph),
+            (loops.SyncPregelLoop, "__enter__", _on_thread(_enter_graph)),
         ]
         wrappers = [(owner, name, _wrap(getattr(owner, name), hook)) for owner, name, hook in hooks]
         plain: Any = interrupt
@@ -126,7 +130,7 @@ def _start_graph(
     served: Host, plain: Any, loop: Any, input: Any, *, config: Any, **options: Any
 ) -> None:
     if scratchpad := config["configurable"].get(_SCRATCHPAD):
-        number = served.start_subgraph([sorted(options["nodes"]), input])
+        number = loop._caxton_number = served.start_subgraph([sorted(options["nodes"]), input])
         changes = {_SCRATCHPAD: replace(scratchpad, subgraph_counter=lambda: number)}
         config = {**config, "configurable": config["configurable"] | changes}
     plain(loop, input, config=config, **options)
@@ -135,6 +139,15 @@ def _start_graph(
         # With durability="sync", LangGraph waits for this even if it saves nothing.
         loop._put_checkpoint_fut = asyncio.Future() if hasattr(loop, "__aenter__") else Future()
         loop._put_checkpoint_fut.set_result(None)
+
+
+async def _enter_graph(served: Host, plain: Any, loop: Any) -> Any:
+    with ExitStack() as lifetime:
+        if hasattr(loop, "_caxton_number"):
+            await served.hold_subgraph(loop._caxton_number, lifetime)
+        entered = await plain(loop)
+        loop.stack.enter_context(lifetime.pop_all())
+    return entered
 
 
 def _forward(value: Any, *, response_schema: Any, _hook: Any) -> Any:

@@ -5,16 +5,19 @@ LangGraph returns all saved results at once, which would change the winner of a 
 
 import asyncio
 import math
+import sys
 import threading
 import time
 from collections.abc import Callable
-from concurrent.futures import Future, InvalidStateError
+from concurrent.futures import InvalidStateError
 from contextlib import suppress
 from contextvars import copy_context
 from copy import deepcopy
 from functools import partial
 from typing import Any
 
+from caxton._engine.places import note_poll
+from caxton._engine.polls import NodeFuture
 from caxton._runtime import post, run_sync
 from caxton._runtime.threads import start_thread
 from caxton.langgraph._served.calls import Calls
@@ -23,7 +26,14 @@ from caxton.langgraph._served.calls import Calls
 _THREAD_SECONDS, _LOOP_ITERATIONS = 0.01, 20
 
 
-class _Result(Future[Any]):
+class _AsyncResult(asyncio.Future[Any]):
+    def done(self) -> bool:
+        if not (done := super().done()):
+            note_poll(sys._getframe(1))
+        return done
+
+
+class _Result(NodeFuture):
     on_timeout: Callable[[], None]
 
     def result(self, timeout: float | None = None) -> Any:
@@ -44,9 +54,12 @@ class TaskOrder:
         self._ended: dict[int, Any] = {}
         self._delivering = False
 
-    def call(self, number: int, start: Callable[[], Any], is_async: bool) -> Any:
+    def call(
+        self, number: int, start: Callable[[], Any], is_async: bool, hold: Callable[[], None] | None
+    ) -> Any:
+        """`hold` blocks for as long as the call must not begin."""
         begun = time.monotonic()
-        outer: Any = asyncio.Future() if is_async else _Result()
+        outer: Any = _AsyncResult() if is_async else _Result()
 
         def give_up() -> None:
             if not self.closed:
@@ -54,6 +67,8 @@ class TaskOrder:
                 self._calls.start_flush()
 
         def begin() -> None:
+            if hold:
+                hold()
             if not outer.done() and not self.closed:
                 (inner := start()).add_done_callback(partial(self._end, number))
                 outer.add_done_callback(lambda _: inner.cancel())
@@ -67,11 +82,13 @@ class TaskOrder:
         outer.add_done_callback(done)
         with self._lock:
             self._open[number] = outer
-        if (seconds := self._calls.notes.get(f"timeout/{number}")) is None:
+        if (seconds := self._calls.notes.get(f"timeout/{number}")) is None and not hold:
             begin()
         else:
             # The node gave up on this call before, and gets the time to do so again.
-            timer = threading.Timer(1.5 * seconds + 1, copy_context().run, [begin])
+            timer = threading.Timer(
+                0 if seconds is None else 1.5 * seconds + 1, copy_context().run, [begin]
+            )
             timer.daemon = True
             timer.start()
         return outer
