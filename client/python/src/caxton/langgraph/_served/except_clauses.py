@@ -10,12 +10,12 @@ from types import CodeType
 
 _FRAMEWORKS = {"langgraph", "langchain", "langchain_core", "deepagents"}
 _LIBRARIES = {"caxton", *_FRAMEWORKS, *sys.stdlib_module_names}
-# These calls log or clean up, or are operations that the history shows.
+# These calls log or clean up, or count as reactions anyway.
 _PRIVATE_CALLS = {
     *("str", "repr", "int", "len", "type", "isinstance", "getattr", "print", "open", "timeout"),
     *("getLogger", "debug", "info", "warning", "error", "exception", "critical"),
     *("get", "close", "aclose"),
-    *("current_run", "step", "effect", "call", "say", "sleep"),
+    *("current_run", "effect", "call", "say", "sleep"),
 }
 
 
