@@ -135,6 +135,11 @@ export class Scope {
   }
 }
 
+/** A key that is sent inside a tool is defeated too if a model calls that tool again. */
+export function noteKey(scope: Scope | undefined): void {
+  for (let call = scope?.owner; call; call = call.scope.owner) call.sentKey = true;
+}
+
 export class Operation implements Ticket {
   origin = {
     turn: 0,
@@ -166,6 +171,8 @@ export class Operation implements Ticket {
   racing = false;
   /** An effect that a person settles if its outcome is unknown. */
   held = false;
+  /** Its code has handed out an idempotency key, or has started a child. */
+  sentKey = false;
   /** The undecided races in which it takes part. */
   contests = 0;
   /** The name of the signal that it waits for, and its precedence among waits for that name. */

@@ -10,7 +10,7 @@ import { escape } from "../engine/keys.js";
 import { isPassed } from "../engine/markers.js";
 import { type Item, newToken } from "../engine/journal.js";
 import { observe, startLocal, startRemote } from "../engine/operations.js";
-import type { Operation } from "../engine/scope.js";
+import { noteKey, type Operation } from "../engine/scope.js";
 import { Step, value } from "../engine/steps.js";
 import type { StepOptions } from "../engine/tries.js";
 import { join, race } from "../engine/waits.js";
@@ -360,7 +360,9 @@ export class Run {
   }
 
   #effect(key: string, body: (call: EffectCall) => unknown, options: EffectOptions): Operation {
-    return startLocal(this.live, this.#begin(key, pb.EntryKind.EFFECT), (live, operation) =>
+    const begun = this.#begin(key, pb.EntryKind.EFFECT);
+    if (!Reflect.get(Object(body) as object, "ofAdapter")) noteKey(begun.scope);
+    return startLocal(this.live, begun, (live, operation) =>
       new Effect(live, operation, body, options).run(),
     );
   }
@@ -401,6 +403,7 @@ export class Run {
 
   #remote(key: string, { kind, item, outcome }: plans.Plan<unknown>, promised: boolean): Operation {
     const operation = this.#begin(key, kind, item);
+    if (kind === pb.EntryKind.CHILD) noteKey(operation.scope);
     const { name, timeoutMillis } = item.receive ?? {};
     if (name) operation.signal = { name, timed: timeoutMillis !== undefined, turn: 0 };
     operation.read = (entry) => {

@@ -1,7 +1,7 @@
 // Runs a model or a tool as an effect whose failure reaches the AI SDK as the original error.
 import type { EffectCall } from "../engine/effect-call.js";
 import type { Invocation } from "../engine/invocation.js";
-import { current } from "../engine/scope.js";
+import { current, noteKey, type Operation } from "../engine/scope.js";
 import { asksForLater, TRIES_DEFAULT } from "../engine/tries.js";
 import { markTool } from "../engine/unwinding.js";
 import { EffectFailed, EffectUnknown, FinalFailure, HandlerExit, TimeoutError } from "../errors.js";
@@ -67,6 +67,7 @@ export async function recordCall(
   let wasHeld = Boolean(entry?.unknowns);
   // A try of an earlier pass may have sent the key.
   let readKey = kind === "tool" && held && wasHeld;
+  let operation: Operation | undefined;
   const hasFailed = (error: unknown, number: number) => {
     if (error instanceof HandlerExit || error instanceof EffectUnknown || asksForLater(error))
       return false;
@@ -81,7 +82,8 @@ export async function recordCall(
     // A sub-agent's failure is recorded, so every further try would end with it too.
     const recorded = modelErrors.has(error as object);
     // The model would call again with a new key, which defeats the one that the tool has sent.
-    interrupted ||= kind === "tool" && readKey && verdict.kind === Kind.UNKNOWN && !recorded;
+    const sentKey = readKey || Boolean(operation?.sentKey);
+    interrupted ||= kind === "tool" && sentKey && verdict.kind === Kind.UNKNOWN && !recorded;
     if ((inDoubt || (interrupted && unclear && !recorded)) && !held) return false;
     const tries =
       options.tries ?? ((retryIf ?? verdict.retryAfter) === undefined ? 1 : TRIES_DEFAULT);
@@ -114,10 +116,15 @@ export async function recordCall(
       throw new EffectUnknown("the tool met an outage, and may have acted before that");
     }
     previous = call;
+    const scope = current.getStore();
+    operation = scope?.owner;
     if (call.number > 1) skipEarlierTries(run.live);
     const watched = new Proxy(call, {
       get(target, field): unknown {
-        readKey ||= field === "idempotencyKey";
+        if (field === "idempotencyKey") {
+          readKey = true;
+          noteKey(scope);
+        }
         return Reflect.get(target, field);
       },
     });
@@ -145,6 +152,7 @@ export async function recordCall(
     }
     return store(run, value);
   };
+  once.ofAdapter = true;
   try {
     const tries = (options.tries ?? TRIES_DEFAULT) + 1;
     if (kind === "model") outages.awaitAnswer(key);

@@ -181,6 +181,21 @@ cases(0, {
     assert.deepEqual([keys.length, new Set(keys).size], [3, 1]);
   },
 
+  async "a tool that times out after an inner payment is repeated"({ call }) {
+    let [tries, paid] = [0, 0];
+    const text = await call(async (run) => {
+      const pay = action(
+        async () => {
+          await run.effect("pay", () => ++paid);
+          return ++tries === 1 ? never() : "paid";
+        },
+        { metadata: { caxton: { timeout: "1s" } } },
+      );
+      return (await generate({ ...loop, model: scripted(["pay"]), tools: { pay } })).text;
+    });
+    assert.deepEqual([text, paid], ["text:paid", 1]);
+  },
+
   async "a person is asked again if the repeat of a keyed call meets an outage"({ submit }) {
     const errors = [httpError(504), httpError(503)];
     const pay = action(

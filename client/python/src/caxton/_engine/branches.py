@@ -26,6 +26,8 @@ class Wait:
     timed = False
     # Its branch can run other code meanwhile, as the reader of a subgraph's stream does.
     streams = False
+    # The calls that can have been reactions to its failure, or None unless it has failed.
+    reactions: list[Wait] | None = None
     # It has been held back for as long as necessary.
     released = False
 
@@ -49,7 +51,7 @@ class Branch:
         self.begun = time.monotonic()
         # What it and its descendants wait for, each with the branch that waits.
         self._waits: set[tuple[Wait, Branch]] = set()
-        # The waits that it has given up on, each with the moment.
+        # The waits that it has given up on or that have failed, each with the moment.
         self._late: dict[Wait, int] = {}
         # Each tells whether one of its deadlines is over.
         self._deadlines: list[Callable[[], bool]] = []
@@ -77,6 +79,11 @@ class Branch:
             for branch in self._lineage():
                 branch._waits.discard((wait, self))
 
+    def note_failure(self, wait: Wait) -> None:
+        wait.reactions = wait.reactions or []
+        for branch in self._lineage():
+            branch._late.setdefault(wait, next(_numbers))
+
     def add_deadline(self, is_over: Callable[[], bool]) -> None:
         self._deadlines = [*(each for each in self._deadlines if not each()), is_over]
 
@@ -91,7 +98,7 @@ class Branch:
                 _give_up(wait, self)
 
     def take_late(self, before: int) -> set[Wait]:
-        """Returns the waits whose lateness can have led to an operation with this number."""
+        """Returns the waits whose lateness or failure can have led to an operation with this number."""
         late: set[Wait] = set()
         for branch in self._lineage():
             for wait, moment in list(branch._late.items()):

@@ -5,6 +5,7 @@ from dataclasses import dataclass, field
 from functools import cache
 from typing import Any
 
+from caxton._engine.scope import Scope, current_scope
 from caxton._log import log
 from caxton._protocol import Message, pb
 from caxton.charge import Charge, _Estimate, _message
@@ -44,7 +45,16 @@ class WatchedCall(EffectCall):
     def __getattribute__(self, name: str) -> Any:
         if name == "idempotency_key":
             vars(self)["_read_key"] = True
+            note_key(current_scope.get())
         return super().__getattribute__(name)
+
+
+def note_key(scope: Scope | None) -> None:
+    """A key that is sent inside a tool is defeated too if a model calls that tool again."""
+    while scope and scope.owner:
+        if scope.owner.call:
+            vars(scope.owner.call)["_read_key"] = True
+        scope = scope.owner.scope
 
 
 @cache

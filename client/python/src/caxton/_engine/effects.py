@@ -242,7 +242,7 @@ class Effect:
         )
         if not intent.begun:
             return
-        call = self._call(number)
+        call = operation.call = self._call(number)
         if operation.stopped.done and settled != _REPEATED:
             await self._not_made(call)
         try:

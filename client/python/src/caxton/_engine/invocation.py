@@ -317,6 +317,8 @@ class Invocation:
 
     def begin(self, prefix: str, given: Any, kind: int, *arguments: Any) -> Operation:
         scope = self.scope()
+        if self.root.framework:
+            self.root.framework.check_caller()
         space = self.key_space() if self.framework_keys else scope
         key = space.prefix + escape(f"{prefix}{given}")
         with self.lock:
@@ -372,7 +374,10 @@ class Invocation:
             if self.divergence.extended and not (scope.owner or scope.branch() or "caxton-" in key):
                 self.divergence.check_extension(key)
             scope.activity.enter()
+            earlier = self.scheduler.operations.get(key)
             operation = self.scheduler.operations[key] = Operation(scope, key, kind)
+            if earlier in scope.running:
+                operation.earlier = earlier
             self.history.reached.add(key)
             scope.queue.add(operation, expected=bool(scope.owner) or not self.framework_keys)
             if (started := branch_site.get()) or current_scope.get() is not scope:

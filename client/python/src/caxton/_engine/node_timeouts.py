@@ -1,4 +1,4 @@
-"""Lets a timeout in a framework's node expire again if the node has acted on it.
+"""Lets a timeout or failure recur in a framework's node that has acted on it.
 
 A node does its own I/O, so its timers cannot be replayed. The outcomes that came too late are
 recorded instead, and are held back when the node runs again.
@@ -60,7 +60,11 @@ class NodeTimeouts:
     def began(self, operation: Operation) -> None:
         """Is called with the invocation's lock. Raises FinalFailure if it must not begin."""
         if not operation.scope.owner and (branch := current_branch()):
-            self._waits[operation.key] = Wait(operation.key, branch, operation.rounds)
+            earlier = self._waits.get(operation.key)
+            wait = self._waits[operation.key] = Wait(operation.key, branch, operation.rounds)
+            if earlier and earlier.reactions and self._was_acted_on(earlier):
+                # A retry of the node gives it no further tries, as after a fallback or an undo.
+                wait.reactions, operation.rounds = earlier.reactions, 1
             for held in self._held.pop(operation.key, ()):
                 held.notify()
         outer = operation
@@ -68,14 +72,29 @@ class NodeTimeouts:
             outer = outer.scope.owner
         if operation.kind not in ACTING_KINDS or not (call := self._waits.get(outer.key)):
             return
-        late = [w for w in call.branch.take_late(call.number) if self._waits[w.key] is w]
+        causes = call.branch.take_late(call.number)
+        causes = {w for w in causes if self._waits[w.key] is w and w.rounds >= call.rounds}
+        for wait in causes:
+            if wait.reactions is not None:
+                wait.reactions.append(call)
         if operation.key in self._history.entries:
             return
         for wait in self._missed.get(call.branch.root(), ()):
             if (record := self._missing(wait)) and record["timed"]:
                 raise FinalFailure(_REPLACED.format(call.key, record["call"], wait.key))
-        if late:
+        if late := [wait for wait in causes if wait.expiries]:
             self._record(call, sorted(late, key=lambda wait: wait.key))
+
+    def _was_acted_on(self, failed: Wait) -> bool:
+        """A reaction that has failed too counts only through its own reactions."""
+        calls, seen = list(failed.reactions or ()), {failed}
+        while calls:
+            if (call := calls.pop()).reactions is None:
+                return True
+            if call not in seen:
+                seen.add(call)
+                calls += call.reactions
+        return False
 
     def _record(self, call: Wait, late: list[Wait]) -> None:
         record = {
@@ -121,6 +140,9 @@ class NodeTimeouts:
     def observed(self, key: str) -> None:
         if wait := self._waits.get(key):
             wait.observed = min(wait.observed, time.monotonic())
+            if key in self._history.failures and (branch := current_branch()):
+                with self._scheduler.lock:
+                    branch.note_failure(wait)
 
     def was_late(self, key: str) -> bool:
         return key in self._preceded or key in self._delays

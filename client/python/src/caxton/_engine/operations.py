@@ -73,6 +73,14 @@ def _register(live: Invocation, operation: Operation) -> None:
             operation.scope.queue.hold(operation)
 
 
+async def _follow(live: Invocation, operation: Operation, earlier: Operation) -> None:
+    """Two rounds that make one call at the same time would interrupt each other endlessly."""
+    operation.waiting_for = earlier.ended
+    await earlier.ended.wait()
+    operation.waiting_for = operation.earlier = None
+    _register(live, operation)
+
+
 def explained(key: str, error: BaseException) -> BaseException:
     """Makes a rejection final if another attempt would get it again."""
     if isinstance(error, InvalidArgument):
@@ -89,6 +97,8 @@ async def _perform(live: Invocation, operation: Operation, work: Work) -> None:
     """Lets a handler continue only from a recorded outcome, because a replay has no other."""
     scope, value, failure, recorded = operation.scope, None, None, False
     try:
+        if operation.earlier:
+            await _follow(live, operation, operation.earlier)
         value, recorded = await work(), True
     except OperationFailed as error:
         failure, recorded = error, True

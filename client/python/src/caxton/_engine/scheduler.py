@@ -64,6 +64,8 @@ class Scheduler:
             self._journal.agent.references.envelopes.require_entry(entry)
         except UnreadablePayload as error:
             return self.fail(error)
+        if operation.earlier:
+            return
         queue = operation.scope.queue
         if operation.kind in _REOPENED_KINDS and self.exchange.is_queued(entry.key):
             return  # It may be about to be asked again with other terms, or to be unread.
@@ -185,7 +187,8 @@ class Scheduler:
             if scope.ticks:
                 scope.ticks.record(position)
             self._idle_since, operation.delivered = 0, True
-            self.operations.pop(operation.key, None)
+            if self.operations.get(operation.key) is operation:
+                del self.operations[operation.key]
             if operation.abandoned and operation.kind == pb.ENTRY_KIND_SIGNAL:
                 self.exchange.queue(pb.RunItem(key=operation.key, unread=True))
             for waiter in operation.waiters:

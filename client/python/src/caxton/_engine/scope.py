@@ -33,6 +33,9 @@ class Framework(Protocol):
     def is_working(self) -> bool:
         """Whether any of it does more than wait for the cluster."""
 
+    def check_caller(self) -> None:
+        """Raises if the calling code must begin no operation."""
+
     def check(self, operation: Operation) -> None:
         """Raises FinalFailure if this effect or child must not begin."""
 
@@ -137,8 +140,11 @@ class Scope(KeySpace):
 
 
 class Operation(Ticket):
-    # The try that is running.
+    # The try that is running, and an effect's EffectCall for it.
     inner: Scope | None = None
+    call: object = None
+    # The same operation in a framework's earlier round, if that had not finished.
+    earlier: Operation | None = None
     # What it waits for between tries, if that may suspend the run.
     waiting_for: Promise[Any] | None = None
     # The write of the last wait or child that was started before it.

@@ -157,6 +157,7 @@ async def record(
                     raise CallFailed(describe(inner or error)) from error
         return {_FORMAT: 1, **await split(state.run, outcome or {})}
 
+    vars(call_once)["_of_adapter"] = True
     effect: Options = {**options, "tries": tries, "timeout": None}
     try:
         with setting(witnesses, () if is_model else state.follows):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Awaitable, Callable, Mapping
 from contextlib import suppress
 from contextvars import ContextVar
@@ -157,12 +158,20 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
         is_tool = tool is not None
         usage = ToolUsage(tool.usage if tool else RunUsage())
 
+        async def checked_body() -> object:
+            payload, call = await body(), current_call()
+            may_have_acted = hold_for is not None or live.history.entries[operation.key].unknowns
+            # The framework would tell the model, which would call again with a new key.
+            if is_tool and _is_timeout(payload) and (may_have_acted or "_read_key" in vars(call)):
+                raise TimeoutError("the tool has exceeded its timeout")
+            return payload
+
         async def call_once(call: EffectCall) -> object:
             call.__class__ = WatchedCall
             token = _call.set(call)
             try:
                 with usage.counting():
-                    payload = await deps.watch(body)
+                    payload = await deps.watch(checked_body)
             finally:
                 _call.reset(token)
             return await split(run, deps.added_to(usage.added_to(payload)))
@@ -187,6 +196,12 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
             if settled.startswith("done") and settled != "done, says the kept result":
                 payload = _from_person(payload, is_tool, is_model)
             return deps.restore(usage.restore(joined(run, payload)))
+
+
+def _is_timeout(payload: object) -> bool:
+    if not isinstance(payload, dict) or payload.get("kind") != "model_retry":
+        return False
+    return bool(re.fullmatch(r"Timed out after \S+ seconds\.", payload["message"]))
 
 
 def _failed_tools(run: Run) -> set[str | None]:

@@ -11,6 +11,8 @@ from uuid import UUID, uuid4
 
 from caxton._engine import markers, spans, steps, waits
 from caxton._engine.doubt import child_failure
+from caxton._engine.effect_call import note_key
+from caxton._engine.thread_keys import owning_call
 from caxton._engine.effects import Effect
 from caxton._engine.invocation import current_invocation
 from caxton._engine.keys import escape
@@ -355,6 +357,8 @@ class Run(RunContext):
     ) -> tuple[Operation, Work]:
         body = tries_for(function, args, options, EffectOptions)
         operation = self._begin(key, pb.ENTRY_KIND_EFFECT, function, *args)
+        if not hasattr(function, "_of_adapter"):
+            self._note_key()
         effect = Effect(
             self._live,
             operation,
@@ -434,7 +438,12 @@ class Run(RunContext):
         item = pb.RunItem(child=pb.StartChild(task=task, detached=detached))
         child = self._remote(key, pb.ENTRY_KIND_CHILD, item, outcome)
         child._deadlock = deadlock
+        self._note_key()
         return child
+
+    def _note_key(self) -> None:
+        call = owning_call(self._live.history)
+        note_key(call.inner if call else self._live.scope())
 
     def _remote(self, key: str, kind: int, item: Message, read: Reader[T]) -> Pending[T]:
         live, operation = self._live, self._begin(key, kind, item)

@@ -1,12 +1,12 @@
-"""Tells whether the code that met a failure can have told a parallel node or tool about it."""
+"""Tells from the user's source code what it does while an exception passes through it."""
 
 import ast
 import linecache
 import sys
 from collections.abc import Iterator
 from functools import lru_cache
-from traceback import walk_tb
-from types import CodeType
+from traceback import walk_stack, walk_tb
+from types import CodeType, FrameType
 
 _FRAMEWORKS = {"langgraph", "langchain", "langchain_core", "deepagents"}
 _LIBRARIES = {"caxton", *_FRAMEWORKS, *sys.stdlib_module_names}
@@ -20,28 +20,53 @@ _PRIVATE_CALLS = {
 
 
 def may_have_shared(error: BaseException) -> bool:
-    """It has not if it reached the framework through clauses that change nothing outside them."""
+    """No sibling knows of an error that only passed clauses without outside changes."""
     has_left = False
     for frame, line in walk_tb(error.__traceback__):
-        package = frame.f_globals.get("__name__", "").partition(".")[0]
-        has_left |= package in _FRAMEWORKS
+        has_left |= (package := _package(frame)) in _FRAMEWORKS
         if package not in _LIBRARIES and _shares(frame.f_code, line):
             return True
     return not has_left
 
 
+def is_cleaning_up() -> bool:
+    """Whether the caller is in a `finally` clause, or leaves a `with` block."""
+    for frame, line in walk_stack(sys._getframe()):
+        if (package := _package(frame)) in _FRAMEWORKS:
+            break
+        if package in _LIBRARIES:
+            continue
+        if frame.f_code.co_name in ("__exit__", "__aexit__") or any(
+            isinstance(each, ast.Try | ast.TryStar)
+            and each.finalbody
+            and each.finalbody[0].lineno <= line
+            for each in _statements_around(frame.f_code, line)
+        ):
+            return True
+    return False
+
+
+def _package(frame: FrameType) -> str:
+    return str(frame.f_globals.get("__name__")).partition(".")[0]
+
+
 @lru_cache(1024)
-def _shares(code: CodeType, line: int) -> bool:
-    if not (module := _parse(code.co_filename)):
-        return True
-    own = {*code.co_varnames, *code.co_cellvars}
-    clauses: list[ast.AST] = []
-    around = [
+def _statements_around(code: CodeType, line: int) -> list[ast.AST]:
+    module = _parse(code.co_filename)
+    return [
         each
-        for each in ast.walk(module)
+        for each in (ast.walk(module) if module else ())
         if isinstance(each, ast.stmt | ast.ExceptHandler)
         and code.co_firstlineno <= each.lineno <= line <= (each.end_lineno or line)
     ]
+
+
+@lru_cache(1024)
+def _shares(code: CodeType, line: int) -> bool:
+    if not (around := _statements_around(code, line)):
+        return True
+    own = {*code.co_varnames, *code.co_cellvars}
+    clauses: list[ast.AST] = []
     for block in around:
         if isinstance(block, ast.Try | ast.TryStar):
             clauses += *block.handlers, *block.finalbody

@@ -6,6 +6,7 @@ import time
 from collections.abc import Awaitable, Callable, Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager
+from contextvars import Context, copy_context
 from functools import partial
 from itertools import takewhile
 from typing import Any
@@ -19,6 +20,7 @@ from caxton._engine.loop_hooks import own_executor
 from caxton._engine.node_timeouts import NodeTimeouts
 from caxton._engine.places import in_node
 from caxton._engine.scope import Operation
+from caxton._engine.thread_hooks import starter
 from caxton._log import describe, log
 from caxton._runtime import is_blocking, run_sync
 from caxton.errors import FinalFailure, HandlerExit, LeaseLost, OperationFailed
@@ -27,7 +29,7 @@ from caxton.langgraph._served.answers import Answers
 from caxton.langgraph._served.calls import Slot
 from caxton.langgraph._served.checkpoints import Marks
 from caxton.langgraph._served.counters import Counts, counting
-from caxton.langgraph._served.except_clauses import may_have_shared
+from caxton.langgraph._served.except_clauses import is_cleaning_up, may_have_shared
 from caxton.langgraph._served.identity import fingerprint
 from caxton.langgraph._served.nodes import Node, current_node
 from caxton.langgraph._served.restarts import Restarts
@@ -87,7 +89,7 @@ class Execution:
         self._raised[error.key] = error
 
     def unseen_failure(self) -> int:
-        own = current_node.get(self._root).requests
+        own = (_calling_node() or self._root).requests
         if not self._live.history.failures or not (self._fatal or own):
             return 0
 
@@ -110,7 +112,7 @@ class Execution:
 
     def _related_calls(self) -> Iterator[str]:
         """Yields the running operations of all tools, and of the nodes around the caller."""
-        around = {each.prefix for each in current_node.get().lineage()}
+        around = {each.prefix for each in (_calling_node() or self._root).lineage()}
         for operation in self._live.root.running:
             prefix = operation.key.partition("/")[0] + "/"
             if prefix in around or prefix in self._requests:
@@ -122,8 +124,13 @@ class Execution:
         node.owner.calls.keep_failures()
         return self._answers.take(node, self._timeline.visit(node.owner), value, response_schema)
 
+    def check_caller(self) -> None:
+        # After the answer, a cleanup would count as done, although the node's work comes only then.
+        if isinstance(stop := sys.exception(), GraphInterrupt) and is_cleaning_up():
+            raise stop
+
     def check(self, operation: Operation) -> None:
-        if (node := current_node.get(None)) and node.parent:
+        if (node := _calling_node()) and node.parent:
             self._restarts.check(node, operation)
             node.owner.calls.keep_failures()
             node.owner.calls.start_flush()
@@ -342,6 +349,16 @@ class Execution:
         return any(node.prefix not in waits and not node.cap_waits for node in nodes)
 
 
+def _node_context() -> Context:
+    """A thread that a node starts inherits no context."""
+    inherited = None if current_node.get(None) else starter()
+    return inherited.copy() if inherited else copy_context()
+
+
+def _calling_node() -> Node | None:
+    return _node_context().get(current_node)
+
+
 def node_keys() -> KeySpace | None:
-    node = current_node.get(None)
-    return node.round() if node and node.parent else None
+    node = (context := _node_context()).get(current_node)
+    return context.run(node.round) if node and node.parent else None

@@ -1,0 +1,147 @@
+"""A node that runs again, for a RetryPolicy or after an interrupt, makes each payment once."""
+
+import asyncio
+import random
+import threading
+from collections import Counter
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+from langgraph.graph import START, StateGraph
+from langgraph.types import RetryPolicy, interrupt
+from test_langgraph_serving import State, answer, parallel
+
+from caxton import EffectFailed, RunFailed, current_run
+from caxton.langgraph import serve_graph
+
+RETRY = RetryPolicy(
+    retry_on=Exception, initial_interval=0.05, backoff_factor=1, jitter=False, max_attempts=12
+)
+
+
+class Provider:
+    """Refuses the first call of each given name."""
+
+    def __init__(self, *down):
+        self.down, self.calls = set(down), []
+
+    def send(self, call, name):
+        if name in self.down:
+            self.down.remove(name)
+            raise ConnectionRefusedError
+        self.calls.append(name)
+
+    async def __call__(self, name, seconds=0):
+        async def send(call):
+            await asyncio.sleep(seconds)
+            self.send(call, name)
+
+        await current_run().effect(name, send)
+
+
+def retried(app, node):
+    graph = StateGraph(State).add_node("n", node, retry_policy=RETRY).add_edge(START, "n")
+    served = serve_graph(app, graph.compile(), name="g", attempts=1)
+    with app.worker():
+        return served.submit_sync({"items": []}).result_sync(30)
+
+
+@pytest.mark.parametrize(
+    "seed", [0, 1, *(pytest.param(n, marks=pytest.mark.long) for n in range(2, 20))]
+)
+def test_a_retry_joins_the_calls_that_the_failed_round_has_left_running(app, seed):
+    print(f"seed {seed}")
+    rng, names = random.Random(seed), [f"pay-{i}-{n}" for i in range(5) for n in range(2)]
+    pay, seconds = Provider(*rng.sample(names, 3)), {n: rng.choice([0, 0.2, 0.7]) for n in names}
+
+    async def item(number):
+        for name in names[2 * number : 2 * number + 2]:
+            await pay(name, seconds[name])
+
+    async def node(state):
+        if seed % 2:
+            async with asyncio.TaskGroup() as group:
+                for number in range(5):
+                    group.create_task(item(number))
+        else:
+            await asyncio.gather(*map(item, range(5)))
+
+    retried(app, node)
+    assert Counter(pay.calls) == Counter(names)
+
+
+@pytest.mark.parametrize(
+    ("down", "paid"), [(["card", "mail"], "wallet"), (["card", "wallet"], "card")]
+)
+def test_a_retry_keeps_a_failure_whose_fallback_has_paid(app, down, paid):
+    pay = Provider(*down)
+
+    async def node(state):
+        try:
+            await pay("card")
+        except EffectFailed:
+            await pay("wallet")
+        await pay("mail")
+
+    retried(app, node)
+    assert pay.calls == [paid, "mail"]
+
+
+def test_a_retry_keeps_a_failure_that_was_followed_by_an_undo(app):
+    pay = Provider("ship")
+
+    async def node(state):
+        await pay("charge")
+        try:
+            await pay("ship")
+        except EffectFailed:
+            await pay("refund")
+            raise
+
+    with pytest.raises(RunFailed):
+        retried(app, node)
+    assert pay.calls == ["charge", "refund"]
+
+
+@pytest.mark.parametrize("pooled", [False, True])
+def test_the_threads_of_each_visit_have_their_own_keys(app, pooled):
+    provider = Provider("ann")
+
+    def node(name):
+        def pay(state):
+            run = current_run().sync
+            if pooled:
+                with ThreadPoolExecutor() as pool:
+                    pool.submit(run.effect, "pay", provider.send, name).result()
+            else:
+                provider.down.clear()
+                thread = threading.Thread(target=run.effect, args=("pay", provider.send, name))
+                thread.start()
+                thread.join()
+
+        return pay
+
+    graph = StateGraph(State).add_node("a", node("ann"), retry_policy=RETRY)
+    graph.add_node("b", node("bob")).add_edge(START, "a").add_edge("a", "b")
+    served = serve_graph(app, graph.compile(), name="g", attempts=1)
+    with app.worker():
+        served.submit_sync({"items": []}).result_sync(30)
+    assert provider.calls == ["ann", "bob"]
+
+
+def test_a_cleanup_around_an_interrupt_runs_after_the_answer(app):
+    pay = Provider()
+
+    async def node(state):
+        await pay("hold")
+        try:
+            interrupt("Charge?")
+            await pay("charge")
+        finally:
+            await pay("release")
+
+    served = serve_graph(app, parallel(n=node).compile(), name="g")
+    with app.worker():
+        answer(handle := served.submit_sync({"items": []}), "yes")
+        handle.result_sync(30)
+    assert pay.calls == ["hold", "charge", "release"]
