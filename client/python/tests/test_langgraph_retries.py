@@ -145,3 +145,38 @@ def test_a_cleanup_around_an_interrupt_runs_after_the_answer(app):
         answer(handle := served.submit_sync({"items": []}), "yes")
         handle.result_sync(30)
     assert pay.calls == ["hold", "charge", "release"]
+
+
+def test_a_left_over_task_pays_no_fallback_beside_the_retry(app):
+    pay = Provider("card", "mail")
+
+    async def charge():
+        try:
+            await pay("card", 0.6)
+        except EffectFailed:
+            await pay("wallet")
+
+    async def node(state):
+        await asyncio.gather(charge(), pay("mail"))
+
+    retried(app, node)
+    assert sorted(pay.calls) in (["card", "mail"], ["mail", "wallet"])
+
+
+@pytest.mark.parametrize("delays", [[0.6, 0], [0, 0]])
+def test_a_retry_takes_over_the_waits_of_the_failed_round(app, delays):
+    pay, permits, delays = Provider("mail"), asyncio.Semaphore(2), list(delays)
+
+    async def item():
+        async with permits:
+            await asyncio.sleep(delays.pop(0))
+            await current_run().sleep("cool", 1.5)
+        await pay("pay")
+
+    async def node(state):
+        await asyncio.gather(item(), pay("mail"))
+        async with permits, permits:
+            pass
+
+    retried(app, node)
+    assert pay.calls == ["mail", "pay"]

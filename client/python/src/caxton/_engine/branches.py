@@ -98,7 +98,7 @@ class Branch:
                 _give_up(wait, self)
 
     def take_late(self, before: int) -> set[Wait]:
-        """Returns the waits whose lateness or failure can have led to an operation with this number."""
+        """Returns the late or failed waits that can have led to an operation with this number."""
         late: set[Wait] = set()
         for branch in self._lineage():
             for wait, moment in list(branch._late.items()):

@@ -187,7 +187,7 @@ class Detours:
 
     def watch_polls(self, future: Future[Any], job: places.Place) -> None:
         if job.branch:
-            watch_node_polls(future)
+            watch_node_polls(future, job.branch)
         elif self._can_record():
             with self._live.lock:
                 self._polls = self._polls or Polls(self._live)

@@ -378,6 +378,10 @@ class Invocation:
             operation = self.scheduler.operations[key] = Operation(scope, key, kind)
             if earlier in scope.running:
                 operation.earlier = earlier
+            elif earlier and not earlier.ended.done:
+                earlier.replaced = True
+                for waiter in earlier.waiters:
+                    waiter.wake()
             self.history.reached.add(key)
             scope.queue.add(operation, expected=bool(scope.owner) or not self.framework_keys)
             if (started := branch_site.get()) or current_scope.get() is not scope:

@@ -29,6 +29,10 @@ _AGAIN = (
     "run %s holds back '%s' until its timeout has expired again, because '%s' followed that. "
     "To try a slow call again, use its timeout option, or fork the run from '%s' or earlier"
 )
+_KEPT = (
+    "run %s does not try '%s' again in a retry of its node, because '%s' followed its failure and "
+    "may be a fallback or an undo. To retry the call itself, use its tries option"
+)
 _REPLACED = (
     "the node would begin '{}' without the recorded '{}', which followed a timeout of '{}' that "
     "no longer expires. Restore that timeout, and resume the run"
@@ -47,6 +51,7 @@ class NodeTimeouts:
         self._preceded: dict[str, Any] = {}
         # For each one that was observed after a timeout, how long to wait for that timeout.
         self._delays: dict[str, float] = {}
+        self._kept: set[str] = set()
         self._count, self._warned = 0, False
         while entry := self._history.entries.get(f"{_PREFIX}{self._count}"):
             self._learn(json.loads(entry.result))
@@ -64,6 +69,9 @@ class NodeTimeouts:
             wait = self._waits[operation.key] = Wait(operation.key, branch, operation.rounds)
             if earlier and earlier.reactions and self._was_acted_on(earlier):
                 # A retry of the node gives it no further tries, as after a fallback or an undo.
+                if wait.key not in self._kept:
+                    self._kept.add(wait.key)
+                    log.warning(_KEPT, self._history.run_id, wait.key, earlier.reactions[0].key)
                 wait.reactions, operation.rounds = earlier.reactions, 1
             for held in self._held.pop(operation.key, ()):
                 held.notify()
@@ -124,13 +132,15 @@ class NodeTimeouts:
         return None if has_begun else record
 
     @contextlib.contextmanager
-    def unit(self, key: str, rounds: int, streams: bool) -> Iterator[None]:
+    def unit(self, key: str, rounds: int, streams: bool) -> Iterator[Branch | None]:
         """Treats a task or subgraph, whose result the framework saves, like an operation."""
-        if branch := current_branch():
-            wait = self._waits[key] = Wait(key, branch, rounds)
-            wait.streams = streams
-        with self.waiting(key):
-            yield
+        if not (branch := current_branch()):
+            yield None
+            return
+        wait = self._waits[key] = Wait(key, branch, rounds)
+        wait.streams, waiter = streams, branch if streams else Branch(branch)
+        with waiter.waiting(wait):
+            yield waiter
         self.observed(key)
 
     def waiting(self, key: str) -> contextlib.AbstractContextManager[None]:

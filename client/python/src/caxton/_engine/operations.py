@@ -14,6 +14,7 @@ from caxton._runtime import is_blocking, spawn
 from caxton.errors import CaxtonError, FinalFailure, HandlerExit, InvalidArgument, OperationFailed
 
 Work = Callable[[], Awaitable[Any]]
+_REPLACED = "a retry of the node has taken over this operation"
 
 
 class Dropped(BaseException):
@@ -50,10 +51,12 @@ async def call_local(live: Invocation, operation: Operation, work: Work) -> Any:
             with live.node_timeouts.waiting(operation.key):
                 await live.node_timeouts.hold(operation.key)
         except asyncio.CancelledError:
-            if not live.ended.done:
+            if not (live.ended.done or operation.replaced):
                 start_local(live, operation, work)
             abandon(live, operation)
             raise
+        if operation.replaced:
+            raise HandlerExit(_REPLACED)
     if is_blocking():
         _register(live, operation)
         await observe(live, operation, meanwhile=lambda: _perform(live, operation, work))
@@ -149,6 +152,8 @@ async def _observe(live: Invocation, operation: Operation, meanwhile: Work | Non
         live.check(scope)
         if operation.delivered:
             return
+        if operation.replaced:
+            raise HandlerExit(_REPLACED)
         if operation.scope.closed:
             problem = f"'{operation.key}' was started inside a step or effect that has ended"
             raise live.fail(FinalFailure(problem))
@@ -170,8 +175,8 @@ async def _observe(live: Invocation, operation: Operation, meanwhile: Work | Non
                 exchange.watch(operation.key, operation.kind, -1)
                 scope.note_wait()
     if not operation.delivered:
-        if scope.returned:
-            raise HandlerExit("the handler or step has returned")
+        if scope.returned or operation.replaced:
+            raise HandlerExit("the handler, step or node has returned")
         exit = scope.exit()
         await wait_for_tools(live, scope, operation)
         raise exit

@@ -98,10 +98,10 @@ def current_branch() -> Branch | None:
     return place.get().branch or getattr(threading.current_thread(), "_caxton_place", START).branch
 
 
-def note_poll(caller: FrameType, awaited: Branch | None = None) -> None:
+def note_poll(caller: FrameType, awaited: Branch | None) -> None:
     """In a framework's node, a `done()` that returns False to the user counts as a timeout."""
     package = caller.f_globals.get("__name__", "").partition(".")[0]
-    if package not in _LIBRARIES and (branch := current_branch()):
+    if awaited and package not in _LIBRARIES and (branch := current_branch()):
         branch.expire(awaited)
 
 

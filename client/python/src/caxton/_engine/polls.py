@@ -13,6 +13,7 @@ from dataclasses import dataclass, field
 from types import FrameType
 from typing import Any
 
+from caxton._engine.branches import Branch
 from caxton._engine.invocation import Invocation
 from caxton._engine.markers import record_unordered
 from caxton._engine.places import Place, note_poll, place
@@ -82,15 +83,17 @@ class _PolledFuture(Future[Any]):
 
 
 class NodeFuture(Future[Any]):
+    branch: Branch | None = None
+
     def done(self) -> bool:
         if not (done := super().done()):
-            note_poll(sys._getframe(1))
+            note_poll(sys._getframe(1), self.branch)
         return done
 
 
-def watch_node_polls(future: Any) -> None:
+def watch_node_polls(future: Any, branch: Branch) -> None:
     if type(future) is Future:
-        future.__class__ = NodeFuture
+        future.__class__, vars(future)["branch"] = NodeFuture, branch
 
 
 class Polls:

@@ -145,6 +145,8 @@ class Operation(Ticket):
     call: object = None
     # The same operation in a framework's earlier round, if that had not finished.
     earlier: Operation | None = None
+    # A later round has taken over this wait.
+    replaced = False
     # What it waits for between tries, if that may suspend the run.
     waiting_for: Promise[Any] | None = None
     # The write of the last wait or child that was started before it.

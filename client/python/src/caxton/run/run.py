@@ -12,12 +12,12 @@ from uuid import UUID, uuid4
 from caxton._engine import markers, spans, steps, waits
 from caxton._engine.doubt import child_failure
 from caxton._engine.effect_call import note_key
-from caxton._engine.thread_keys import owning_call
 from caxton._engine.effects import Effect
 from caxton._engine.invocation import current_invocation
 from caxton._engine.keys import escape
 from caxton._engine.operations import Work, call_local, observe, start_local, start_remote
 from caxton._engine.scope import Operation
+from caxton._engine.thread_keys import owning_call
 from caxton._engine.unwinding import wait_for_tools
 from caxton._protocol import Message, pb
 from caxton._runtime import is_blocking

@@ -14,6 +14,7 @@ from typing import Any
 from langchain_core.runnables import RunnableConfig
 from langgraph.errors import GraphBubbleUp, GraphInterrupt
 
+from caxton._engine.branches import Branch
 from caxton._engine.doubt import in_tool
 from caxton._engine.keys import KeySpace
 from caxton._engine.loop_hooks import own_executor
@@ -125,6 +126,9 @@ class Execution:
         return self._answers.take(node, self._timeline.visit(node.owner), value, response_schema)
 
     def check_caller(self) -> None:
+        node = (context := _node_context()).get(current_node)
+        if node and not self._live.scope().owner and context.run(node.is_left_over):
+            raise HandlerExit("a retry of the node has replaced this code")
         # After the answer, a cleanup would count as done, although the node's work comes only then.
         if isinstance(stop := sys.exception(), GraphInterrupt) and is_cleaning_up():
             raise stop
@@ -137,24 +141,25 @@ class Execution:
 
     def call(self, name: str, input: Any, start: Callable[[int], Any], is_async: bool) -> Any:
         slot, lifetime = self._claim("task", name, input), ExitStack()
-        key = self._begin_unit(slot, lifetime)
+        key, branch = self._begin_unit(slot, lifetime)
         hold = (
             (lambda: run_sync(self._timeouts.hold(key))) if self._timeouts.was_late(key) else None
         )
         tasks = current_node.get().owner.tasks
         result = tasks.call(slot.number, partial(start, slot.number), is_async, hold)
+        result.branch = branch
         result.add_done_callback(lambda _: lifetime.close())
         return result
 
     async def hold_subgraph(self, number: int, lifetime: ExitStack) -> None:
         slot = current_node.get().owner.calls.slots["graph", number]
-        await self._timeouts.hold(self._begin_unit(slot, lifetime))
+        await self._timeouts.hold(self._begin_unit(slot, lifetime)[0])
 
-    def _begin_unit(self, slot: Slot, lifetime: ExitStack) -> str:
+    def _begin_unit(self, slot: Slot, lifetime: ExitStack) -> tuple[str, Branch | None]:
         node = current_node.get()
         key = f"{node.prefix}{slot.kind}-{fingerprint(slot.name, slot.place)[:12]}"
-        lifetime.enter_context(self._timeouts.unit(key, node.round().rounds, slot.kind == "graph"))
-        return key
+        unit = self._timeouts.unit(key, node.round().rounds, streams=slot.kind == "graph")
+        return key, lifetime.enter_context(unit)
 
     def start_subgraph(self, input: Any) -> int:
         number = self._claim("graph", None, input).number

@@ -79,27 +79,29 @@ class Node:
         # For each such graph, the operations whose failures have ended nodes of its current step.
         self.failed_keys: dict[str, set[str]] = {}
         self._round = Round(f"node-{key[:12]}/", 1)
-        self._earlier: dict[int, Round] = {}
 
     @property
     def prefix(self) -> str:
         return self._round.prefix
 
     def round(self) -> Round:
-        """A task that a failed round has left behind stays in that round."""
-        with suppress(RuntimeError, KeyError):  # LangGraph has no runtime outside the node's code.
-            info = getattr(get_runtime(), "execution_info", None)
-            retries = info.node_attempt - 1 if info and info.task_id == self.task_id else 0
-            if (number := self.first_round + retries) > self._round.rounds:
-                self._earlier[self._round.rounds] = self._round
-                self._round = Round(self.prefix, number)
-            if info and info.task_id == self.task_id:
-                return self._earlier.get(number, self._round)
+        if (number := self._callers_round()) > self._round.rounds:
+            self._round = Round(self.prefix, number)
         return self._round
 
+    def is_left_over(self) -> bool:
+        """Whether the calling task or thread belongs to a round that has failed and is retried."""
+        return 0 < self._callers_round() < self._round.rounds
+
+    def _callers_round(self) -> int:
+        with suppress(RuntimeError, KeyError):  # LangGraph has no runtime outside the node's code.
+            info = getattr(get_runtime(), "execution_info", None)
+            if info and info.task_id == self.task_id:
+                return int(self.first_round + info.node_attempt - 1)
+        return 0
+
     def claim(self, kind: str, name: object, input: Any) -> Slot:
-        self.owner.round()
-        round = self.owner._round.rounds - self.owner.first_round + 1
+        round = self.owner.round().rounds - self.owner.first_round + 1
         name = fingerprint(self.key, kind, name)[:16]
         slot = self.owner.calls.claim(round, kind, name, fingerprint(input)[:16])
         self._round.slots.append(slot)

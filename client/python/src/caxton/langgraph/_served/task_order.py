@@ -16,6 +16,7 @@ from copy import deepcopy
 from functools import partial
 from typing import Any
 
+from caxton._engine.branches import Branch
 from caxton._engine.places import note_poll
 from caxton._engine.polls import NodeFuture
 from caxton._runtime import post, run_sync
@@ -27,9 +28,11 @@ _THREAD_SECONDS, _LOOP_ITERATIONS = 0.01, 20
 
 
 class _AsyncResult(asyncio.Future[Any]):
+    branch: Branch | None = None
+
     def done(self) -> bool:
         if not (done := super().done()):
-            note_poll(sys._getframe(1))
+            note_poll(sys._getframe(1), self.branch)
         return done
 
 
