@@ -7,6 +7,7 @@ from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
+from langgraph.func import task
 from langgraph.graph import START, StateGraph
 from langgraph.types import RetryPolicy, interrupt
 from test_langgraph_serving import State, answer, parallel
@@ -87,19 +88,48 @@ def test_a_retry_keeps_a_failure_whose_fallback_has_paid(app, down, paid):
     assert pay.calls == [paid, "mail"]
 
 
-def test_a_retry_keeps_a_failure_that_was_followed_by_an_undo(app):
-    pay = Provider("ship")
+@pytest.mark.parametrize("way", ["effect", "step", "task", "subgraph", "queue"])
+def test_a_retry_or_resume_keeps_a_failure_that_was_followed_by_an_undo(app, way):
+    pay = Provider("ship", *["refund"] * (way in ("task", "subgraph")))
+
+    async def refund(state=None):
+        await pay("refund")
+
+    async def serve_refunds(queue):
+        await queue.get()
+        await refund()
+        queue.task_done()
+
+    subgraph = StateGraph(State).add_node("r", refund, retry_policy=RETRY).add_edge(START, "r")
+    undo = {
+        "effect": refund,
+        "step": lambda: current_run().step("undo", refund),
+        "task": task(retry_policy=RETRY)(refund),
+        "subgraph": lambda: subgraph.compile().ainvoke({"items": []}),
+    }
 
     async def node(state):
+        queue = asyncio.Queue()
+        consumer = asyncio.create_task(serve_refunds(queue))
         await pay("charge")
         try:
             await pay("ship")
         except EffectFailed:
-            await pay("refund")
+            if way == "queue":
+                queue.put_nowait("refund")
+            await undo.get(way, queue.join)()
             raise
+        finally:
+            consumer.cancel()
 
-    with pytest.raises(RunFailed):
-        retried(app, node)
+    graph = StateGraph(State).add_node("n", node, retry_policy=RETRY).add_edge(START, "n")
+    served = serve_graph(app, graph.compile(), name="g", attempts=1)
+    with app.worker():
+        with pytest.raises(RunFailed):
+            (handle := served.submit_sync({"items": []})).result_sync(30)
+        handle.resume_sync()
+        with pytest.raises(RunFailed):
+            handle.result_sync(30)
     assert pay.calls == ["charge", "refund"]
 
 

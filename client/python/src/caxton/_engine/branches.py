@@ -26,16 +26,28 @@ class Wait:
     timed = False
     # Its branch can run other code meanwhile, as the reader of a subgraph's stream does.
     streams = False
-    # The calls that can have been reactions to its failure, or None unless it has failed.
-    reactions: list[Wait] | None = None
+    # It is an effect or a child, or a task or subgraph that may contain one.
+    acts = False
+    # The same operation in the previous round of its node.
+    earlier: Wait | None = None
     # It has been held back for as long as necessary.
     released = False
 
     def __init__(self, key: str, branch: Branch, rounds: int) -> None:
         self.key, self.branch, self.rounds = key, branch, rounds
+        self.observer = branch
         self.number, self.begun = next(_numbers), time.monotonic()
         self.changed: Promise[None] = Promise()
         self._lock = threading.Lock()
+
+    def follows(self, other: Wait, shared: bool) -> bool:
+        """Whether it can be a reaction to that outcome. A `shared` one is known to all branches."""
+        informed, begun = set(other.observer._lineage()), self.begun
+        for branch in () if shared else self.branch._lineage():
+            if branch in informed:
+                break
+            begun = branch.begun
+        return begun > other.observed
 
     def notify(self) -> None:
         with self._lock:
@@ -51,7 +63,7 @@ class Branch:
         self.begun = time.monotonic()
         # What it and its descendants wait for, each with the branch that waits.
         self._waits: set[tuple[Wait, Branch]] = set()
-        # The waits that it has given up on or that have failed, each with the moment.
+        # The waits that it has given up on, each with the moment.
         self._late: dict[Wait, int] = {}
         # Each tells whether one of its deadlines is over.
         self._deadlines: list[Callable[[], bool]] = []
@@ -79,11 +91,6 @@ class Branch:
             for branch in self._lineage():
                 branch._waits.discard((wait, self))
 
-    def note_failure(self, wait: Wait) -> None:
-        wait.reactions = wait.reactions or []
-        for branch in self._lineage():
-            branch._late.setdefault(wait, next(_numbers))
-
     def add_deadline(self, is_over: Callable[[], bool]) -> None:
         self._deadlines = [*(each for each in self._deadlines if not each()), is_over]
 
@@ -98,7 +105,7 @@ class Branch:
                 _give_up(wait, self)
 
     def take_late(self, before: int) -> set[Wait]:
-        """Returns the late or failed waits that can have led to an operation with this number."""
+        """Returns the late waits that can have led to an operation with this number."""
         late: set[Wait] = set()
         for branch in self._lineage():
             for wait, moment in list(branch._late.items()):

@@ -1,4 +1,4 @@
-"""Lets a timeout or failure recur in a framework's node that has acted on it.
+"""Lets a timeout in a framework's node expire again if the node has acted on it.
 
 A node does its own I/O, so its timers cannot be replayed. The outcomes that came too late are
 recorded instead, and are held back when the node runs again.
@@ -29,10 +29,6 @@ _AGAIN = (
     "run %s holds back '%s' until its timeout has expired again, because '%s' followed that. "
     "To try a slow call again, use its timeout option, or fork the run from '%s' or earlier"
 )
-_KEPT = (
-    "run %s does not try '%s' again in a retry of its node, because '%s' followed its failure and "
-    "may be a fallback or an undo. To retry the call itself, use its tries option"
-)
 _REPLACED = (
     "the node would begin '{}' without the recorded '{}', which followed a timeout of '{}' that "
     "no longer expires. Restore that timeout, and resume the run"
@@ -42,7 +38,7 @@ _REPLACED = (
 class NodeTimeouts:
     def __init__(self, scheduler: Scheduler) -> None:
         self._scheduler, self._history = scheduler, scheduler.root.history
-        self._waits: dict[str, Wait] = {}
+        self.waits: dict[str, Wait] = {}
         # The waits that are held back, by the call that releases them.
         self._held: dict[str, set[Wait]] = defaultdict(set)
         # Those that were held back in vain, by the outermost node.
@@ -51,7 +47,6 @@ class NodeTimeouts:
         self._preceded: dict[str, Any] = {}
         # For each one that was observed after a timeout, how long to wait for that timeout.
         self._delays: dict[str, float] = {}
-        self._kept: set[str] = set()
         self._count, self._warned = 0, False
         while entry := self._history.entries.get(f"{_PREFIX}{self._count}"):
             self._learn(json.loads(entry.result))
@@ -65,44 +60,28 @@ class NodeTimeouts:
     def began(self, operation: Operation) -> None:
         """Is called with the invocation's lock. Raises FinalFailure if it must not begin."""
         if not operation.scope.owner and (branch := current_branch()):
-            earlier = self._waits.get(operation.key)
-            wait = self._waits[operation.key] = Wait(operation.key, branch, operation.rounds)
-            if earlier and earlier.reactions and self._was_acted_on(earlier):
-                # A retry of the node gives it no further tries, as after a fallback or an undo.
-                if wait.key not in self._kept:
-                    self._kept.add(wait.key)
-                    log.warning(_KEPT, self._history.run_id, wait.key, earlier.reactions[0].key)
-                wait.reactions, operation.rounds = earlier.reactions, 1
+            self._add(operation.key, branch, operation.rounds).acts = operation.kind in ACTING_KINDS
             for held in self._held.pop(operation.key, ()):
                 held.notify()
         outer = operation
         while outer.scope.owner:
             outer = outer.scope.owner
-        if operation.kind not in ACTING_KINDS or not (call := self._waits.get(outer.key)):
+        if operation.kind not in ACTING_KINDS or not (call := self.waits.get(outer.key)):
             return
-        causes = call.branch.take_late(call.number)
-        causes = {w for w in causes if self._waits[w.key] is w and w.rounds >= call.rounds}
-        for wait in causes:
-            if wait.reactions is not None:
-                wait.reactions.append(call)
+        late = call.branch.take_late(call.number)
         if operation.key in self._history.entries:
             return
         for wait in self._missed.get(call.branch.root(), ()):
             if (record := self._missing(wait)) and record["timed"]:
                 raise FinalFailure(_REPLACED.format(call.key, record["call"], wait.key))
-        if late := [wait for wait in causes if wait.expiries]:
+        if late := {w for w in late if self.waits[w.key] is w and w.rounds >= call.rounds}:
             self._record(call, sorted(late, key=lambda wait: wait.key))
 
-    def _was_acted_on(self, failed: Wait) -> bool:
-        """A reaction that has failed too counts only through its own reactions."""
-        calls, seen = list(failed.reactions or ()), {failed}
-        while calls:
-            if (call := calls.pop()).reactions is None:
-                return True
-            if call not in seen:
-                seen.add(call)
-                calls += call.reactions
-        return False
+    def _add(self, key: str, branch: Branch, rounds: int) -> Wait:
+        earlier, wait = self.waits.get(key), Wait(key, branch, rounds)
+        wait.earlier = earlier if earlier and earlier.branch.root() is branch.root() else None
+        self.waits[key] = wait
+        return wait
 
     def _record(self, call: Wait, late: list[Wait]) -> None:
         record = {
@@ -127,7 +106,7 @@ class NodeTimeouts:
         record = self._preceded.get(wait.key)
         if not record or wait.expiries >= record["expiries"][wait.key]:
             return None
-        call = self._waits.get(record["call"])
+        call = self.waits.get(record["call"])
         has_begun = call and call.branch.root() is wait.branch.root() and call.rounds >= wait.rounds
         return None if has_begun else record
 
@@ -137,29 +116,26 @@ class NodeTimeouts:
         if not (branch := current_branch()):
             yield None
             return
-        wait = self._waits[key] = Wait(key, branch, rounds)
-        wait.streams, waiter = streams, branch if streams else Branch(branch)
+        wait = self._add(key, branch, rounds)
+        wait.acts, wait.streams, waiter = True, streams, branch if streams else Branch(branch)
         with waiter.waiting(wait):
             yield waiter
         self.observed(key)
 
     def waiting(self, key: str) -> contextlib.AbstractContextManager[None]:
-        wait, branch = self._waits.get(key), current_branch()
+        wait, branch = self.waits.get(key), current_branch()
         return branch.waiting(wait) if wait and branch else contextlib.nullcontext()
 
     def observed(self, key: str) -> None:
-        if wait := self._waits.get(key):
-            wait.observed = min(wait.observed, time.monotonic())
-            if key in self._history.failures and (branch := current_branch()):
-                with self._scheduler.lock:
-                    branch.note_failure(wait)
+        if (wait := self.waits.get(key)) and wait.observed > (now := time.monotonic()):
+            wait.observed, wait.observer = now, current_branch() or wait.branch
 
     def was_late(self, key: str) -> bool:
         return key in self._preceded or key in self._delays
 
     async def hold(self, key: str) -> None:
         """Returns when the code may observe this outcome."""
-        if not (wait := self._waits.get(key)) or wait.released:
+        if not (wait := self.waits.get(key)) or wait.released:
             return
         end = wait.begun + self._delays.get(key, 0)
         if record := self._missing(wait):

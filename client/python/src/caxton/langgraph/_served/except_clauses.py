@@ -20,13 +20,17 @@ _PRIVATE_CALLS = {
 
 
 def may_have_shared(error: BaseException) -> bool:
-    """No sibling knows of an error that only passed clauses without outside changes."""
-    has_left = False
-    for frame, line in walk_tb(error.__traceback__):
-        has_left |= (package := _package(frame)) in _FRAMEWORKS
-        if package not in _LIBRARIES and _shares(frame.f_code, line):
-            return True
-    return not has_left
+    """The code that still holds an error can do anything with it."""
+    has_left = any(_package(frame) in _FRAMEWORKS for frame, _ in walk_tb(error.__traceback__))
+    return not has_left or has_shared(error)
+
+
+def has_shared(error: BaseException) -> bool:
+    """Whether it has passed a clause that can change something outside its function."""
+    return any(
+        _package(frame) not in _LIBRARIES and _shares(frame.f_code, line)
+        for frame, line in walk_tb(error.__traceback__)
+    )
 
 
 def is_cleaning_up() -> bool:

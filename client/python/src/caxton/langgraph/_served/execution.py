@@ -34,6 +34,7 @@ from caxton.langgraph._served.except_clauses import is_cleaning_up, may_have_sha
 from caxton.langgraph._served.identity import fingerprint
 from caxton.langgraph._served.nodes import Node, current_node
 from caxton.langgraph._served.restarts import Restarts
+from caxton.langgraph._served.retries import keep_handled_failure
 from caxton.langgraph._served.streaming import Streams
 from caxton.langgraph._served.task_order import TaskOrder
 from caxton.langgraph._served.timeline import Timeline
@@ -136,6 +137,8 @@ class Execution:
     def check(self, operation: Operation) -> None:
         if (node := _calling_node()) and node.parent:
             self._restarts.check(node, operation)
+            error = self._raised.get(operation.key)
+            keep_handled_failure(self._live, self._timeouts.waits, operation, error)
             node.owner.calls.keep_failures()
             node.owner.calls.start_flush()
 
