@@ -7,8 +7,11 @@ from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
+from langchain.agents.middleware import ToolRetryMiddleware
+from langchain_core.messages import AIMessage
 from langgraph.func import task
 from langgraph.graph import START, StateGraph
+from langgraph.prebuilt import ToolNode
 from langgraph.types import RetryPolicy, interrupt
 from test_langgraph_serving import State, answer, parallel
 
@@ -21,10 +24,10 @@ RETRY = RetryPolicy(
 
 
 class Provider:
-    """Refuses the first call of each given name."""
+    """Refuses one call for each given name."""
 
     def __init__(self, *down):
-        self.down, self.calls = set(down), []
+        self.down, self.calls = list(down), []
 
     def send(self, call, name):
         if name in self.down:
@@ -40,8 +43,8 @@ class Provider:
         await current_run().effect(name, send)
 
 
-def retried(app, node):
-    graph = StateGraph(State).add_node("n", node, retry_policy=RETRY).add_edge(START, "n")
+def retried(app, node, policy=RETRY):
+    graph = StateGraph(State).add_node("n", node, retry_policy=policy).add_edge(START, "n")
     served = serve_graph(app, graph.compile(), name="g", attempts=1)
     with app.worker():
         return served.submit_sync({"items": []}).result_sync(30)
@@ -177,8 +180,28 @@ def test_a_cleanup_around_an_interrupt_runs_after_the_answer(app):
     assert pay.calls == ["hold", "charge", "release"]
 
 
-def test_a_left_over_task_pays_no_fallback_beside_the_retry(app):
-    pay = Provider("card", "mail")
+def as_unit(way, function):
+    async def work(state=None):
+        await function()
+
+    if way == "subgraph":
+        return parallel(work=work).compile().ainvoke({"items": []})
+    return task(work)() if way == "task" else work()
+
+
+def as_tool(function, **options):
+    async def work() -> None:
+        """Works."""
+        await function()
+
+    call = AIMessage("", tool_calls=[{"name": "work", "args": {}, "id": "1"}])
+    return ToolNode([work], **options).ainvoke([call])
+
+
+@pytest.mark.parametrize("late", [False, True])
+@pytest.mark.parametrize("way", ["plain", "task", "subgraph", "middleware"])
+def test_left_over_code_pays_nothing_beside_the_retry(app, way, late):
+    pay = Provider("mail", *["card"] * (not late))
 
     async def charge():
         try:
@@ -186,27 +209,86 @@ def test_a_left_over_task_pays_no_fallback_beside_the_retry(app):
         except EffectFailed:
             await pay("wallet")
 
-    async def node(state):
-        await asyncio.gather(charge(), pay("mail"))
+    async def item():
+        await asyncio.sleep(0.6 * late)
+        await as_unit(way, charge)
 
-    retried(app, node)
+    async def both():
+        await asyncio.gather(item(), pay("mail"))
+
+    async def node(state):
+        retry = ToolRetryMiddleware(max_retries=4, initial_delay=0.05, on_failure="error")
+        middleware = way == "middleware"
+        await (as_tool(both, awrap_tool_call=retry.awrap_tool_call) if middleware else both())
+
+    retried(app, node, None if way == "middleware" else RETRY)
     assert sorted(pay.calls) in (["card", "mail"], ["mail", "wallet"])
 
 
+@pytest.mark.parametrize("way", ["plain", "subgraph"])
 @pytest.mark.parametrize("delays", [[0.6, 0], [0, 0]])
-def test_a_retry_takes_over_the_waits_of_the_failed_round(app, delays):
+def test_a_retry_takes_over_the_waits_of_the_failed_round(app, way, delays):
     pay, permits, delays = Provider("mail"), asyncio.Semaphore(2), list(delays)
 
     async def item():
         async with permits:
-            await asyncio.sleep(delays.pop(0))
+            await asyncio.sleep(delays.pop(0) if delays else 0)
             await current_run().sleep("cool", 1.5)
         await pay("pay")
 
     async def node(state):
-        await asyncio.gather(item(), pay("mail"))
+        await asyncio.gather(as_unit(way, item), pay("mail"))
         async with permits, permits:
             pass
 
     retried(app, node)
     assert pay.calls == ["mail", "pay"]
+
+
+def test_a_retry_keeps_the_fallback_of_a_tool_that_has_returned(app):
+    pay = Provider("card", "mail")
+
+    async def charge():
+        try:
+            await pay("card")
+        except EffectFailed:
+            await pay("wallet")
+
+    async def node(state):
+        await as_tool(charge)
+        await pay("mail")
+
+    retried(app, node)
+    assert pay.calls == ["wallet", "mail"]
+
+
+def test_a_fallback_counts_for_the_failure_of_each_round(app):
+    pay = Provider("auth", "wallet", "card", "card", "mail")
+
+    async def node(state):
+        try:
+            await pay("auth")
+            await pay("card")
+        except EffectFailed:
+            await pay("wallet")
+        await pay("mail")
+
+    retried(app, node)
+    assert pay.calls == ["auth", "wallet", "mail"]
+
+
+def test_the_callers_other_work_is_no_fallback_for_a_task(app):
+    pay = Provider("card")
+
+    @task(retry_policy=RETRY._replace(initial_interval=0.8))
+    async def charge():
+        await pay("card")
+
+    async def node(state):
+        charged = charge()
+        await pay("mail", 0.3)
+        await pay("log")
+        await charged
+
+    retried(app, node, None)
+    assert sorted(pay.calls) == ["card", "log", "mail"]

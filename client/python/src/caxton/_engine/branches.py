@@ -28,6 +28,8 @@ class Wait:
     streams = False
     # It is an effect or a child, or a task or subgraph that may contain one.
     acts = False
+    # It had failed when it began.
+    retries = False
     # The same operation in the previous round of its node.
     earlier: Wait | None = None
     # It has been held back for as long as necessary.
@@ -42,8 +44,8 @@ class Wait:
 
     def follows(self, other: Wait, shared: bool) -> bool:
         """Whether it can be a reaction to that outcome. A `shared` one is known to all branches."""
-        informed, begun = set(other.observer._lineage()), self.begun
-        for branch in () if shared else self.branch._lineage():
+        informed, begun = set(other.observer.lineage()), self.begun
+        for branch in () if shared else self.branch.lineage():
             if branch in informed:
                 break
             begun = branch.begun
@@ -68,7 +70,7 @@ class Branch:
         # Each tells whether one of its deadlines is over.
         self._deadlines: list[Callable[[], bool]] = []
 
-    def _lineage(self) -> Iterator[Branch]:
+    def lineage(self) -> Iterator[Branch]:
         branch: Branch | None = self
         while branch:
             yield branch
@@ -76,19 +78,19 @@ class Branch:
 
     def root(self) -> Branch:
         """Stands for one execution of a node of the outermost graph."""
-        return [*self._lineage()][-1]
+        return [*self.lineage()][-1]
 
     @contextlib.contextmanager
     def waiting(self, wait: Wait) -> Iterator[None]:
-        for branch in self._lineage():
+        for branch in self.lineage():
             branch._waits.add((wait, self))
         try:
             yield
         except asyncio.CancelledError:
-            _give_up(wait, *self._lineage())
+            _give_up(wait, *self.lineage())
             raise
         finally:
-            for branch in self._lineage():
+            for branch in self.lineage():
                 branch._waits.discard((wait, self))
 
     def add_deadline(self, is_over: Callable[[], bool]) -> None:
@@ -97,7 +99,7 @@ class Branch:
     def expire(self, awaited: Branch | None = None) -> None:
         """Notes that its wait for this descendant, or for any, has timed out."""
         for wait, waiter in list((awaited or self)._waits):
-            inner = itertools.takewhile(lambda each: each is not self, waiter._lineage())
+            inner = itertools.takewhile(lambda each: each is not self, waiter.lineage())
             # Holding up a wait that has its own deadline could make that one expire.
             has_deadline = any(not is_over() for each in inner for is_over in each._deadlines)
             if not has_deadline and not (wait.streams and waiter is self):
@@ -107,7 +109,7 @@ class Branch:
     def take_late(self, before: int) -> set[Wait]:
         """Returns the late waits that can have led to an operation with this number."""
         late: set[Wait] = set()
-        for branch in self._lineage():
+        for branch in self.lineage():
             for wait, moment in list(branch._late.items()):
                 if moment < before:
                     late.add(wait)

@@ -80,7 +80,7 @@ class NodeTimeouts:
     def _add(self, key: str, branch: Branch, rounds: int) -> Wait:
         earlier, wait = self.waits.get(key), Wait(key, branch, rounds)
         wait.earlier = earlier if earlier and earlier.branch.root() is branch.root() else None
-        self.waits[key] = wait
+        self.waits[key], wait.retries = wait, key in self._history.failures
         return wait
 
     def _record(self, call: Wait, late: list[Wait]) -> None:

@@ -176,7 +176,7 @@ async def _observe(live: Invocation, operation: Operation, meanwhile: Work | Non
                 scope.note_wait()
     if not operation.delivered:
         if scope.returned or operation.replaced:
-            raise HandlerExit("the handler, step or node has returned")
+            raise HandlerExit("the handler or step has returned" if scope.returned else _REPLACED)
         exit = scope.exit()
         await wait_for_tools(live, scope, operation)
         raise exit

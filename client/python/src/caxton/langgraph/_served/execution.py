@@ -19,7 +19,7 @@ from caxton._engine.doubt import in_tool
 from caxton._engine.keys import KeySpace
 from caxton._engine.loop_hooks import own_executor
 from caxton._engine.node_timeouts import NodeTimeouts
-from caxton._engine.places import in_node
+from caxton._engine.places import current_branch, in_node
 from caxton._engine.scope import Operation
 from caxton._engine.thread_hooks import starter
 from caxton._log import describe, log
@@ -127,18 +127,20 @@ class Execution:
         return self._answers.take(node, self._timeline.visit(node.owner), value, response_schema)
 
     def check_caller(self) -> None:
-        node = (context := _node_context()).get(current_node)
-        if node and not self._live.scope().owner and context.run(node.is_left_over):
-            raise HandlerExit("a retry of the node has replaced this code")
+        self._end_left_over()
         # After the answer, a cleanup would count as done, although the node's work comes only then.
         if isinstance(stop := sys.exception(), GraphInterrupt) and is_cleaning_up():
             raise stop
 
+    def _end_left_over(self) -> None:
+        node, branch = (context := _node_context()).get(current_node), current_branch()
+        if node and not self._live.scope().owner and context.run(node.is_left_over, branch):
+            raise HandlerExit("a retry of the node or tool has replaced this code")
+
     def check(self, operation: Operation) -> None:
         if (node := _calling_node()) and node.parent:
             self._restarts.check(node, operation)
-            error = self._raised.get(operation.key)
-            keep_handled_failure(self._live, self._timeouts.waits, operation, error)
+            keep_handled_failure(self._live, operation.key, self._raised.get(operation.key))
             node.owner.calls.keep_failures()
             node.owner.calls.start_flush()
 
@@ -176,6 +178,7 @@ class Execution:
         return counting(declared, counts)
 
     def _claim(self, kind: str, name: object, input: Any) -> Slot:
+        self._end_left_over()
         try:
             return current_node.get().claim(kind, name, input)
         except FinalFailure as swapped:

@@ -7,17 +7,21 @@ checkpoint, which changes with `update_state` and when a failed turn starts agai
 from __future__ import annotations
 
 import asyncio
+import time
 from collections import Counter
 from collections.abc import Iterator
 from contextlib import suppress
 from contextvars import ContextVar
+from itertools import pairwise
 from typing import Any
 from uuid import UUID
 
 from langgraph.runtime import get_runtime
 from langgraph.types import Interrupt
 
+from caxton._engine.branches import Branch
 from caxton._engine.keys import KeySpace
+from caxton._engine.places import current_branch
 from caxton._engine.scope import Operation
 from caxton.langgraph._served.calls import Calls, Slot
 from caxton.langgraph._served.hooks import Task, subgraph_number
@@ -72,6 +76,8 @@ class Node:
         self.cap_waits: set[Operation] = set()
         # The subgraphs that it has invoked, which have no running node between their steps.
         self.graphs: dict[UUID, asyncio.Task[Any] | None] = {}
+        # The branch that made each try of the tool, and when.
+        self._tool_tries: list[tuple[Branch | None, float]] = []
         self.children: set[Node] = set()
         self.tools: dict[UUID, asyncio.Task[Any] | None] = {}
         # For each graph that it invokes, LangGraph's number of the step that counts as 0.
@@ -89,9 +95,18 @@ class Node:
             self._round = Round(self.prefix, number)
         return self._round
 
-    def is_left_over(self) -> bool:
+    def is_left_over(self, branch: Branch | None) -> bool:
         """Whether the calling task or thread belongs to a round that has failed and is retried."""
-        return 0 < self._callers_round() < self._round.rounds
+        nodes = self.lineage()
+        return (
+            0 < self._callers_round() < self._round.rounds
+            or any(n.parent and n.first_round < n.parent._round.rounds for n in nodes)
+            or any(
+                each.parent is caller and begun <= each.begun <= next_begun
+                for (caller, begun), (_, next_begun) in pairwise(self._tool_tries)
+                for each in (branch.lineage() if branch else ())
+            )
+        )
 
     def _callers_round(self) -> int:
         with suppress(RuntimeError, KeyError):  # LangGraph has no runtime outside the node's code.
@@ -112,6 +127,9 @@ class Node:
         if self.owner is not self and self.tool_has_failed and not self.tools:
             self.owner.calls.retry(self._round.slots)
             self._round = Round(self.prefix, self._round.rounds + 1)
+        if self.owner is not self and not self.tools:
+            failed = self._tool_tries if self.tool_has_failed else []
+            self._tool_tries = [*failed, (current_branch(), time.monotonic())]
         self.tool_count += 1
 
     def child(self, task: Task, thread: str) -> Node:

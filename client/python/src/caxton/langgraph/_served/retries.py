@@ -5,7 +5,6 @@ from collections.abc import Iterator
 from caxton._engine.branches import Wait
 from caxton._engine.invocation import Invocation
 from caxton._engine.places import current_branch
-from caxton._engine.scope import Operation
 from caxton._log import log
 from caxton.langgraph._served.except_clauses import has_shared
 
@@ -15,29 +14,33 @@ _KEPT = (
 )
 
 
-def keep_handled_failure(
-    live: Invocation, waits: dict[str, Wait], operation: Operation, error: BaseException | None
-) -> None:
+def keep_handled_failure(live: Invocation, key: str, error: BaseException | None) -> None:
     """`error` is the exception that an earlier round got from this operation."""
-    key, branch = operation.key, current_branch()
-    if not (error and branch) or key not in live.history.failures or key in live.handled:
+    branch, waits = current_branch(), live.node_timeouts.waits if live.node_timeouts else {}
+    if not branch or key not in live.history.failures or key in live.handled:
         return
-    root, shared = branch.root(), has_shared(error)
-    failures = [each for each in _rounds(waits.get(key)) if each.branch.root() is root]
-    for latest in list(waits.values()) if failures else ():
-        if _has_acted(live, latest) and latest.branch.root() is root:
-            *_, call = _rounds(latest)
-            if any(call.rounds <= each.rounds and call.follows(each, shared) for each in failures):
+    shared = bool(error and has_shared(error))
+    for failure in _rounds(waits.get(key)):
+        # The failure has not left the code that is retried, unless that has shared it.
+        around = set(failure.branch.lineage())
+        retried = next((each for each in branch.lineage() if each in around), None)
+        reach = branch.root() if retried and shared else retried
+        for call in _calls(live, list(waits.values())) if reach else ():
+            follows = call.rounds <= failure.rounds and call.follows(failure, shared)
+            if follows and reach in call.branch.lineage():
                 log.warning(_KEPT, live.history.run_id, key, call.key)
                 return live.handled.add(key)
+
+
+def _calls(live: Invocation, waits: list[Wait]) -> Iterator[Wait]:
+    """Yields the operations that may have acted, in each round that did more than replay them."""
+    history = live.history
+    for wait in waits:
+        if (wait.acts and wait.key not in history.failures) or history.has_acted_in(wait.key):
+            yield from (each for each in _rounds(wait) if each.retries or not each.earlier)
 
 
 def _rounds(wait: Wait | None) -> Iterator[Wait]:
     while wait:
         yield wait
         wait = wait.earlier
-
-
-def _has_acted(live: Invocation, wait: Wait) -> bool:
-    history = live.history
-    return (wait.acts and wait.key not in history.failures) or history.has_acted_in(wait.key)
