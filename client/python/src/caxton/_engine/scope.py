@@ -42,6 +42,9 @@ class Framework(Protocol):
     def failed(self, error: OperationFailed) -> None:
         """Notes the exception that the code gets for a recorded failure."""
 
+    def has_unreached(self) -> bool:
+        """Whether its own records show that the calling code once got further."""
+
     def unseen_failure(self) -> int:
         """The outcome number of a failure to which the calling code cannot be reacting, or 0."""
 

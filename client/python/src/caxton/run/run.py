@@ -304,9 +304,10 @@ class Run(RunContext):
                 return 0
             operation = self._begin(key, pb.ENTRY_KIND_VALUE)
             scope.queue.add_marker(operation.key)
+            is_behind = scope.framework and scope.framework.has_unreached()
 
         def fresh() -> bytes:
-            passed = operation.origin.inserted_at or live.history.has_unreached(prefix)
+            passed = operation.origin.inserted_at or is_behind or live.history.has_unreached(prefix)
             return b"%d" % (0 if passed else current)
 
         entry = await call_local(live, operation, lambda: steps.value(live, operation, fresh))

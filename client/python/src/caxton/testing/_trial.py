@@ -11,6 +11,7 @@ from itertools import takewhile
 from typing import Any
 
 from caxton import _codec
+from caxton._codec.syntax import UNSET
 from caxton._engine.invocation import Invocation
 from caxton._engine.scope import Operation
 from caxton._protocol import Message, pb
@@ -147,6 +148,8 @@ class Pass:
                 self._diverge(f"the replay did not begin '{key}', but the pass before it did")
         # A result may list the members of a set in any order.
         form: Any = sorted if self._trial.reversed_set else bytes
+        if self.live.framework_keys:
+            form = partial(_without_marks, form)
         if earlier and earlier._result is not None and form(earlier._result) != form(result or b""):
             self._diverge(f"the handler returned {_difference(earlier._result, result)}")
         if self._returns < self._trial.final_replays:
@@ -188,6 +191,11 @@ class Pass:
     def _diverge(self, problem: str) -> None:
         self._trial.divergence = self._trial.divergence or f"{problem}. {_ADVICE}"
         raise self.live.fail(FinalFailure(problem))
+
+
+def _without_marks(form: Any, result: bytes) -> Any:
+    """A framework's checkpoint does not keep which fields of a model were set."""
+    return form(result.replace(UNSET.encode(), b""))
 
 
 def _is_in_effect(operation: Operation) -> bool:

@@ -71,6 +71,10 @@ class Answers:
         nodes = {each.id: each.id.partition("-")[0] for each in interrupts}
         return bool({*nodes.values()} - {nodes[id] for id in nodes if id not in self.known})
 
+    def has_unused(self, node: Node, visit: str) -> bool:
+        answered = self._by_asker.get(fingerprint(node.key, visit)[:12], [])
+        return any("-".join(each) not in node.round().used_answers for each in answered)
+
     def take(self, node: Node, visit: str, value: Any, schema: Any) -> Any:
         """Implements `interrupt`."""
         if not node.is_saved:

@@ -36,6 +36,8 @@ class Calls:
         self.notes = {
             key: value for number in sorted(saved) for key, value in saved[number].items()
         }
+        # The calls of earlier executions that this one has not made yet. Batch 0 is a fork's.
+        self.unclaimed = {k for n in saved if n for k in saved[n] if k.startswith("call/")}
         self.slots: dict[tuple[str, int], Slot] = {}
         # The failures of tasks and subgraphs in this execution, in order, by the key of their note.
         self._errors: dict[str, BaseException] = {}
@@ -68,7 +70,7 @@ class Calls:
             await before.wait()
         await self._save(number, batch)
 
-    def claim(self, round: int, kind: str, name: str, input: str) -> Slot:
+    def claim(self, round: int, kind: str, name: str, input: str, nodes: set[str]) -> Slot:
         """Prefers the recorded call with the same input. An input may also contain the time."""
         with self._lock:
             if round != self._round:
@@ -77,12 +79,15 @@ class Calls:
             caller = self._callers.setdefault(own, len(self._callers))
             free = self._free[name]
             slot = next((each for each in free if each.input == input), None)
-            if not slot and (name, input) in self._lent and self._lent[name, input] != caller:
+            lender = None if slot else self._lent.get((name, input))
+            if lender is not None and (lender != caller or round == 1):
                 raise FinalFailure(
-                    "a node made its concurrent calls in another order when it ran again. "
-                    "Start them in a fixed order, or give each its own node with Send"
+                    "a node made its calls in another order when it ran again. Start them in a "
+                    "fixed order, give each its own node with Send, or put new ones behind "
+                    "run.version"
                 )
-            if not slot and (slot := next((s for s in free if s.caller == caller), None)):
+            similar = (s for s in free if s.caller == caller and self._shares_a_node(s, nodes))
+            if not slot and (slot := next(similar, None)):
                 self._lent[name, slot.input] = caller
             if slot:
                 free.remove(slot)
@@ -91,8 +96,16 @@ class Calls:
                 place = slot.place if slot else self._next[name]
                 self._add(slot := Slot(kind, name, place, self._next[kind], input, caller))
                 self.note(f"call/{name}/{place}", list(slot))
+                if nodes:
+                    self.note(f"nodes/{name}/{place}", sorted(nodes))
+            self.unclaimed.discard(f"call/{name}/{slot.place}")
             self.keep_failures()
             return slot
+
+    def _shares_a_node(self, slot: Slot, nodes: set[str]) -> bool:
+        """Otherwise it belongs to another subgraph, because new code has added or removed one."""
+        recorded = self.notes.get(f"nodes/{slot.name}/{slot.place}")
+        return not recorded or not nodes.isdisjoint(recorded)
 
     def retry(self, slots: list[Slot]) -> None:
         """The tool that made these calls has failed, and a middleware may run it again."""

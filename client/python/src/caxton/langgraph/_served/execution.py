@@ -12,6 +12,7 @@ from itertools import takewhile
 from typing import Any
 
 from langchain_core.runnables import RunnableConfig
+from langgraph.constants import START
 from langgraph.errors import GraphBubbleUp, GraphInterrupt
 
 from caxton._engine.branches import Branch
@@ -90,6 +91,12 @@ class Execution:
     def failed(self, error: OperationFailed) -> None:
         self._raised[error.key] = error
 
+    def has_unreached(self) -> bool:
+        if not (node := _calling_node()) or not node.parent:
+            return False
+        visit = self._timeline.visit(node.owner)
+        return bool(node.owner.calls.unclaimed) or self._answers.has_unused(node, visit)
+
     def unseen_failure(self) -> int:
         own = (_calling_node() or self._root).requests
         if not self._live.history.failures or not (self._fatal or own):
@@ -166,10 +173,16 @@ class Execution:
         unit = self._timeouts.unit(key, node.round().rounds, streams=slot.kind == "graph")
         return key, lifetime.enter_context(unit)
 
-    def start_subgraph(self, input: Any) -> int:
-        number = self._claim("graph", None, input).number
+    def start_subgraph(self, nodes: list[str], input: Any) -> int:
+        number = self._claim("graph", None, [nodes, input], nodes).number
         current_node.get().owner.calls.raise_kept_failure("graph", number)
         return number
+
+    def reject_removed(self, thread: str, node: str) -> None:
+        """LangGraph would end the graph as if its work were done."""
+        if thread == self._marks.thread:
+            problem = f"the graph no longer has the node '{node}', at which this run continues"
+            raise self._live.fail(FinalFailure(f"{problem}. Restore it, and resume the run"))
 
     def channels(self, config: RunnableConfig, declared: Any) -> Any:
         if (place := config["configurable"]).get("thread_id") != self._marks.thread:
@@ -177,10 +190,10 @@ class Execution:
         counts = self._marks.counts[place.get("checkpoint_ns", "")] = Counts()
         return counting(declared, counts)
 
-    def _claim(self, kind: str, name: object, input: Any) -> Slot:
+    def _claim(self, kind: str, name: object, input: Any, nodes: Iterable[str] = ()) -> Slot:
         self._end_left_over()
         try:
-            return current_node.get().claim(kind, name, input)
+            return current_node.get().claim(kind, name, input, set(nodes) - {START})
         except FinalFailure as swapped:
             raise self._live.fail(swapped) from None
 

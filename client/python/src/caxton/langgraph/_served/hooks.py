@@ -26,6 +26,7 @@ from caxton._runtime import blocking
 
 INTERRUPT, RETURN, ERROR = "__interrupt__", "__return__", "__error__"
 _RUNTIME, _CALL, _SCRATCHPAD = "__pregel_runtime", "__pregel_call", "__pregel_scratchpad"
+_TRIGGER = "branch:to:"
 
 
 @dataclass
@@ -61,8 +62,9 @@ class Host(Protocol):
     async def run(self, task: Task) -> Any: ...
     async def run_tool(self, call: Any, execute: Callable[[], Awaitable[Any]]) -> Any: ...
     def call(self, name: str, input: Any, start: Callable[[int], Any], is_async: bool) -> Any: ...
-    def start_subgraph(self, input: Any) -> int: ...
+    def start_subgraph(self, nodes: list[str], input: Any) -> int: ...
     async def hold_subgraph(self, number: int, lifetime: ExitStack) -> None: ...
+    def reject_removed(self, thread: str, node: str) -> None: ...
     def channels(self, config: RunnableConfig, declared: Any) -> Any: ...
     def interrupt(self, plain: Callable[..., Any], value: Any, response_schema: Any) -> Any: ...
 
@@ -82,6 +84,7 @@ def install() -> None:
             (tools, "_arun_one", _run_tool),
             (tools, "_run_one", _on_thread(_run_tool)),
             (loops.PregelLoop, "__init__", _start_graph),
+            (loops.PregelLoop, "tick", _tick),
             (loops.AsyncPregelLoop, "__aenter__", _enter_graph),
             (loops.SyncPregelLoop, "__enter__", _on_thread(_enter_graph)),
         ]
@@ -130,7 +133,7 @@ def _start_graph(
     served: Host, plain: Any, loop: Any, input: Any, *, config: Any, **options: Any
 ) -> None:
     if scratchpad := config["configurable"].get(_SCRATCHPAD):
-        number = loop._caxton_number = served.start_subgraph([sorted(options["nodes"]), input])
+        number = loop._caxton_number = served.start_subgraph(sorted(options["nodes"]), input)
         changes = {_SCRATCHPAD: replace(scratchpad, subgraph_counter=lambda: number)}
         config = {**config, "configurable": config["configurable"] | changes}
     plain(loop, input, config=config, **options)
@@ -148,6 +151,17 @@ async def _enter_graph(served: Host, plain: Any, loop: Any) -> Any:
         entered = await plain(loop)
         loop.stack.enter_context(lifetime.pop_all())
     return entered
+
+
+def _tick(served: Host, plain: Any, loop: Any) -> Any:
+    # Only a loaded checkpoint can come from other code. LangGraph ignores a Send to a wrong name.
+    is_first, loop._caxton_ticked = not hasattr(loop, "_caxton_ticked"), True
+    values = loop.checkpoint["channel_values"] if is_first else {}
+    sent = [getattr(each, "node", None) for each in values.get("__pregel_tasks", ())]
+    triggered = [each.removeprefix(_TRIGGER) for each in values if each.startswith(_TRIGGER)]
+    for node in {*sent, *triggered} - {None, *loop.nodes}:
+        served.reject_removed(loop.config["configurable"].get("thread_id"), str(node))
+    return plain(loop)
 
 
 def _forward(value: Any, *, response_schema: Any, _hook: Any) -> Any:

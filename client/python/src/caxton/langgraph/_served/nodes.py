@@ -115,10 +115,10 @@ class Node:
                 return int(self.first_round + info.node_attempt - 1)
         return 0
 
-    def claim(self, kind: str, name: object, input: Any) -> Slot:
+    def claim(self, kind: str, name: object, input: Any, nodes: set[str]) -> Slot:
         round = self.owner.round().rounds - self.owner.first_round + 1
         name = fingerprint(self.key, kind, name)[:16]
-        slot = self.owner.calls.claim(round, kind, name, fingerprint(input)[:16])
+        slot = self.owner.calls.claim(round, kind, name, fingerprint(input)[:16], nodes)
         self._round.slots.append(slot)
         return slot
 

@@ -27,7 +27,7 @@ def keep_handled_failure(live: Invocation, key: str, error: BaseException | None
         reach = branch.root() if retried and shared else retried
         for call in _calls(live, list(waits.values())) if reach else ():
             follows = call.rounds <= failure.rounds and call.follows(failure, shared)
-            if follows and reach in call.branch.lineage():
+            if follows and reach in list(call.branch.lineage()):
                 log.warning(_KEPT, live.history.run_id, key, call.key)
                 return live.handled.add(key)
 
