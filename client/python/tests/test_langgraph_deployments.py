@@ -1,10 +1,12 @@
 """A graph that waits at an interrupt continues on changed code, or fails clearly."""
 
 import pytest
+from langchain_core.messages import AIMessage
 from langgraph.func import task
 from langgraph.graph import MessagesState, StateGraph
-from langgraph.types import interrupt
-from test_langgraph_serving import parallel
+from langgraph.prebuilt import ToolNode
+from langgraph.types import Command, Send, interrupt
+from test_langgraph_serving import State, answer, parallel
 
 from caxton import App, RunFailed, current_run
 from caxton.langgraph import serve_graph
@@ -50,7 +52,7 @@ def test_a_marker_knows_that_a_node_has_passed_it(app, way):
 
 
 @pytest.mark.parametrize("added", [False, True])
-def test_a_subgraph_keeps_its_place_if_another_is_added_or_removed(app, added):
+def test_a_subgraph_does_not_take_the_checkpoint_of_another(app, added):
     paid = []
 
     def order(checks):
@@ -65,8 +67,9 @@ def test_a_subgraph_keeps_its_place_if_another_is_added_or_removed(app, added):
 
         return {"order": node}
 
-    deploy(app, order(not added), order(added))
-    assert sorted(paid) == ["charge", "risk"]
+    with pytest.raises(RunFailed, match="made other calls"):
+        deploy(app, order(not added), order(added))
+    assert paid == ["charge" if added else "risk"]
 
 
 def test_a_call_that_takes_the_place_of_another_fails_the_run(app):
@@ -95,6 +98,40 @@ def test_a_run_whose_node_was_removed_fails(app):
 
     with pytest.raises(RunFailed, match="no longer has the node 'ship'"):
         deploy(app, {"ship": ship}, {"send": ship})
+
+
+@pytest.mark.parametrize("wrong", [Send("typo", START), "typo"])
+def test_a_misspelt_target_is_not_taken_for_a_removed_node(app, wrong):
+    def ask(state):
+        return {"items": [interrupt("Ship?")]}
+
+    graph = StateGraph(State).add_node(ask).add_node("a", lambda _: Command(goto=["ask", wrong]))
+    served = serve_graph(app, graph.set_entry_point("a").compile(), name="g")
+    with app.worker():
+        answer(handle := served.submit_sync(START), "yes")
+        assert handle.result_sync(30)["items"] == [True]
+
+
+def test_a_marker_of_a_new_run_ignores_the_calls_of_finished_steps_and_tools(app):
+    seen = []
+
+    async def research() -> None:
+        """Asks a sub-agent."""
+        await parallel(a=lambda _: None).compile().ainvoke(START)
+
+    async def pay() -> None:
+        """Pays."""
+        interrupt("Pay?")
+        seen.append(await current_run().version("tool", 1))
+
+    async def node(state):
+        await current_run().step("research", research)
+        calls = [{"name": name, "args": {}, "id": name} for name in ("research", "pay")]
+        await ToolNode([research, pay]).ainvoke([AIMessage("", tool_calls=calls)])
+        seen.append(await current_run().version("node", 1))
+
+    deploy(app, {"node": node}, {"node": node})
+    assert seen == [1, 1]
 
 
 def test_the_check_accepts_a_graph_that_returns_messages(app, caxton_server):

@@ -292,3 +292,28 @@ def test_the_callers_other_work_is_no_fallback_for_a_task(app):
 
     retried(app, node, None)
     assert sorted(pay.calls) == ["card", "log", "mail"]
+
+
+def test_a_middlewares_own_task_outlives_the_tries_of_its_tool(app):
+    pay = Provider("card")
+
+    @task
+    async def audit():
+        await asyncio.sleep(0.6)
+        await pay("audit")
+
+    async def retry(request, handler):
+        audited = audit()
+        await asyncio.sleep(0.1)
+        try:
+            return await handler(request)
+        except EffectFailed:
+            return await handler(request)
+        finally:
+            await audited
+
+    async def node(state):
+        await as_tool(lambda: pay("card"), awrap_tool_call=retry)
+
+    retried(app, node, None)
+    assert sorted(pay.calls) == ["audit", "card"]

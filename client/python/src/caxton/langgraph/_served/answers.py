@@ -73,7 +73,7 @@ class Answers:
 
     def has_unused(self, node: Node, visit: str) -> bool:
         answered = self._by_asker.get(fingerprint(node.key, visit)[:12], [])
-        return any("-".join(each) not in node.round().used_answers for each in answered)
+        return any("-".join(each) not in node.round().used_answers for each in answered[-1:])
 
     def take(self, node: Node, visit: str, value: Any, schema: Any) -> Any:
         """Implements `interrupt`."""

@@ -16,6 +16,11 @@ from caxton._runtime import Job, start_io
 from caxton.errors import FinalFailure, OperationFailed
 
 Notes = dict[str, Any]
+_REORDERED = (
+    "a node made other calls, or made them in another order, when it ran again. Start them in a "
+    "fixed order with inputs from steps, give each its own node with Send, or put changed ones "
+    "behind run.version"
+)
 
 
 class Slot(NamedTuple):
@@ -81,13 +86,12 @@ class Calls:
             slot = next((each for each in free if each.input == input), None)
             lender = None if slot else self._lent.get((name, input))
             if lender is not None and (lender != caller or round == 1):
-                raise FinalFailure(
-                    "a node made its calls in another order when it ran again. Start them in a "
-                    "fixed order, give each its own node with Send, or put new ones behind "
-                    "run.version"
-                )
-            similar = (s for s in free if s.caller == caller and self._shares_a_node(s, nodes))
-            if not slot and (slot := next(similar, None)):
+                raise FinalFailure(_REORDERED)
+            if not slot and (own_slots := [s for s in free if s.caller == caller]):
+                slot = next((s for s in own_slots if self._shares_a_node(s, nodes)), None)
+                if not slot and round == 1:
+                    raise FinalFailure(_REORDERED)
+            if slot and slot.input != input:
                 self._lent[name, slot.input] = caller
             if slot:
                 free.remove(slot)
@@ -103,7 +107,7 @@ class Calls:
             return slot
 
     def _shares_a_node(self, slot: Slot, nodes: set[str]) -> bool:
-        """Otherwise it belongs to another subgraph, because new code has added or removed one."""
+        """Otherwise it belongs to another subgraph, whose checkpoint this one must not take."""
         recorded = self.notes.get(f"nodes/{slot.name}/{slot.place}")
         return not recorded or not nodes.isdisjoint(recorded)
 

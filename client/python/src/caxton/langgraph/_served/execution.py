@@ -95,7 +95,9 @@ class Execution:
         if not (node := _calling_node()) or not node.parent:
             return False
         visit = self._timeline.visit(node.owner)
-        return bool(node.owner.calls.unclaimed) or self._answers.has_unused(node, visit)
+        calls = node.owner.calls
+        makers = {calls.notes.get(f"by/{each}", node.owner.key) for each in list(calls.unclaimed)}
+        return node.key in makers or self._answers.has_unused(node, visit)
 
     def unseen_failure(self) -> int:
         own = (_calling_node() or self._root).requests
@@ -193,9 +195,15 @@ class Execution:
     def _claim(self, kind: str, name: object, input: Any, nodes: Iterable[str] = ()) -> Slot:
         self._end_left_over()
         try:
-            return current_node.get().claim(kind, name, input, set(nodes) - {START})
+            slot = (node := current_node.get()).claim(kind, name, input, set(nodes) - {START})
         except FinalFailure as swapped:
             raise self._live.fail(swapped) from None
+        # A finished step or tool is skipped with its calls, so a marker must not count those.
+        maker = "" if self._live.scope().owner else node.key
+        key = f"by/call/{slot.name}/{slot.place}"
+        if maker != node.owner.key and key not in node.owner.calls.notes:
+            node.owner.calls.note(key, maker)
+        return slot
 
     async def run(self, task: hooks.Task) -> Any:
         parent = current_node.get()

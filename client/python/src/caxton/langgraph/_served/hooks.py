@@ -22,11 +22,12 @@ from langgraph.checkpoint.base import Checkpoint
 from langgraph.constants import TAG_HIDDEN
 from langgraph.types import interrupt
 
+from caxton._log import log
 from caxton._runtime import blocking
 
 INTERRUPT, RETURN, ERROR = "__interrupt__", "__return__", "__error__"
 _RUNTIME, _CALL, _SCRATCHPAD = "__pregel_runtime", "__pregel_call", "__pregel_scratchpad"
-_TRIGGER = "branch:to:"
+_TRIGGER, _SENDS = "branch:to:", "__pregel_tasks"
 
 
 @dataclass
@@ -154,14 +155,24 @@ async def _enter_graph(served: Host, plain: Any, loop: Any) -> Any:
 
 
 def _tick(served: Host, plain: Any, loop: Any) -> Any:
-    # Only a loaded checkpoint can come from other code. LangGraph ignores a Send to a wrong name.
+    # Only a loaded checkpoint can come from other code, and an input discards its next nodes.
     is_first, loop._caxton_ticked = not hasattr(loop, "_caxton_ticked"), True
-    values = loop.checkpoint["channel_values"] if is_first else {}
-    sent = [getattr(each, "node", None) for each in values.get("__pregel_tasks", ())]
-    triggered = [each.removeprefix(_TRIGGER) for each in values if each.startswith(_TRIGGER)]
-    for node in {*sent, *triggered} - {None, *loop.nodes}:
-        served.reject_removed(loop.config["configurable"].get("thread_id"), str(node))
+    if is_first and loop.checkpoint_metadata["source"] != "input":
+        values = loop.checkpoint["channel_values"]
+        sent = [(_SENDS, each) for each in values.get(_SENDS, ())]
+        pending = [each[1:] for each in loop.checkpoint_pending_writes]
+        for write in (*values.items(), *sent, *pending):
+            if node := _unknown_target(loop, *write):
+                served.reject_removed(loop.config["configurable"].get("thread_id"), node)
     return plain(loop)
+
+
+def _unknown_target(loop: Any, channel: str, value: Any) -> str:
+    if channel == _SENDS:
+        node = str(getattr(value, "node", ""))
+    else:
+        node = channel.removeprefix(_TRIGGER) if channel.startswith(_TRIGGER) else ""
+    return "" if node in loop.nodes else node
 
 
 def _forward(value: Any, *, response_schema: Any, _hook: Any) -> Any:
@@ -205,7 +216,13 @@ async def _run(
             _CALL: call,
             _RUNTIME: runtime.override(stream_writer=write),
         }
-        return await plain(task, *args, configurable=changes, **options)
+        result = await plain(task, *args, configurable=changes, **options)
+        # LangGraph would save and then ignore these, which would look like a removed node.
+        for index, each in reversed([*enumerate(task.writes)]):
+            if target := _unknown_target(loop, *each):
+                log.warning("the graph has no node '%s' to go to", target)
+                del task.writes[index]
+        return result
 
     return await served.run(
         Task(
@@ -275,7 +292,7 @@ def lasting(channels: dict[str, Any]) -> dict[str, Any]:
 
 def has_next_nodes(checkpoint: Checkpoint) -> bool:
     values = checkpoint["channel_values"]
-    return bool(values.get("__pregel_tasks")) or any(c.startswith("branch:") for c in values)
+    return bool(values.get(_SENDS)) or any(c.startswith("branch:") for c in values)
 
 
 def state_writes(writes: Sequence[tuple[str, Any]]) -> list[tuple[str, Any]]:

@@ -66,6 +66,9 @@ class Node:
         self._purpose = ""
         # A retry of the parent is a new round for this node too.
         self.first_round = 1
+        # Otherwise a tool's middleware has started it, and it outlives the tool's tries.
+        self._in_try = bool(parent and (parent.owner is parent or parent.tools))
+        self.tool_failed_at = 0.0
         # Part of a graph that has its own thread, and that a node invokes like any other code.
         self.is_foreign = False
         self.is_saved = True
@@ -76,8 +79,8 @@ class Node:
         self.cap_waits: set[Operation] = set()
         # The subgraphs that it has invoked, which have no running node between their steps.
         self.graphs: dict[UUID, asyncio.Task[Any] | None] = {}
-        # The branch that made each try of the tool, and when.
-        self._tool_tries: list[tuple[Branch | None, float]] = []
+        # The branch that made each try of the tool, when it began, and when the last one failed.
+        self._tool_tries: list[tuple[Branch | None, float, float]] = []
         self.children: set[Node] = set()
         self.tools: dict[UUID, asyncio.Task[Any] | None] = {}
         # For each graph that it invokes, LangGraph's number of the step that counts as 0.
@@ -100,10 +103,10 @@ class Node:
         nodes = self.lineage()
         return (
             0 < self._callers_round() < self._round.rounds
-            or any(n.parent and n.first_round < n.parent._round.rounds for n in nodes)
+            or any(n.parent and n._in_try and n.first_round < n.parent._round.rounds for n in nodes)
             or any(
-                each.parent is caller and begun <= each.begun <= next_begun
-                for (caller, begun), (_, next_begun) in pairwise(self._tool_tries)
+                each.parent is caller and begun <= each.begun <= ended
+                for (caller, begun, _), (*_, ended) in pairwise(self._tool_tries)
                 for each in (branch.lineage() if branch else ())
             )
         )
@@ -129,7 +132,7 @@ class Node:
             self._round = Round(self.prefix, self._round.rounds + 1)
         if self.owner is not self and not self.tools:
             failed = self._tool_tries if self.tool_has_failed else []
-            self._tool_tries = [*failed, (current_branch(), time.monotonic())]
+            self._tool_tries = [*failed, (current_branch(), time.monotonic(), self.tool_failed_at)]
         self.tool_count += 1
 
     def child(self, task: Task, thread: str) -> Node:

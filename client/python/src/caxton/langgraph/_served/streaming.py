@@ -2,6 +2,7 @@
 
 import asyncio
 import json
+import time
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass
 from typing import Any
@@ -115,7 +116,7 @@ class Streams(BaseCallbackHandler):
     def on_tool_error(self, *_: Any, run_id: UUID, **__: Any) -> None:
         if node := current_node.get(None):
             node.tools.pop(run_id, None)
-            node.tool_has_failed = True
+            node.tool_has_failed, node.tool_failed_at = True, time.monotonic()
 
     def on_chain_start(self, *_: Any, run_id: UUID, **__: Any) -> None:
         if (node := current_node.get(None)) and asyncio._get_running_loop():
