@@ -263,7 +263,7 @@ def test_a_retry_keeps_the_fallback_of_a_tool_that_has_returned(app):
 
 
 def test_a_fallback_counts_for_the_failure_of_each_round(app):
-    pay = Provider("auth", "wallet", "card", "card", "mail")
+    pay = Provider("auth", "wallet", "card", "card", "mail", "mail")
 
     async def node(state):
         try:

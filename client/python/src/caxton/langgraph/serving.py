@@ -25,8 +25,9 @@ from caxton.langgraph._served import hooks
 from caxton.langgraph._served.answers import Answers
 from caxton.langgraph._served.branches import merge_stopped
 from caxton.langgraph._served.checkpoints import INVOCATION, Marks, last_metadata
-from caxton.langgraph._served.execution import BREAKPOINTS, node_keys
+from caxton.langgraph._served.execution import BREAKPOINTS
 from caxton.langgraph._served.metering import Units, metered
+from caxton.langgraph._served.nodes import node_keys
 from caxton.langgraph._served.released import ReleasedTurn
 from caxton.langgraph._served.request import parse, stream_modes
 from caxton.langgraph._served.turn import Turn

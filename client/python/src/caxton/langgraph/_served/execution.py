@@ -6,9 +6,7 @@ import time
 from collections.abc import Awaitable, Callable, Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager
-from contextvars import Context, copy_context
 from functools import partial
-from itertools import takewhile
 from typing import Any
 
 from langchain_core.runnables import RunnableConfig
@@ -17,12 +15,10 @@ from langgraph.errors import GraphBubbleUp, GraphInterrupt
 
 from caxton._engine.branches import Branch
 from caxton._engine.doubt import in_tool
-from caxton._engine.keys import KeySpace
 from caxton._engine.loop_hooks import own_executor
 from caxton._engine.node_timeouts import NodeTimeouts
 from caxton._engine.places import current_branch, in_node
 from caxton._engine.scope import Operation
-from caxton._engine.thread_hooks import starter
 from caxton._log import describe, log
 from caxton._runtime import is_blocking, run_sync
 from caxton.errors import FinalFailure, HandlerExit, LeaseLost, OperationFailed
@@ -31,11 +27,12 @@ from caxton.langgraph._served.answers import Answers
 from caxton.langgraph._served.calls import Slot
 from caxton.langgraph._served.checkpoints import Marks
 from caxton.langgraph._served.counters import Counts, counting
-from caxton.langgraph._served.except_clauses import is_cleaning_up, may_have_shared
+from caxton.langgraph._served.except_clauses import is_cleaning_up
 from caxton.langgraph._served.identity import fingerprint
-from caxton.langgraph._served.nodes import Node, current_node
+from caxton.langgraph._served.nodes import Node, calling_node, current_node, node_context
 from caxton.langgraph._served.restarts import Restarts
 from caxton.langgraph._served.retries import keep_handled_failure
+from caxton.langgraph._served.sibling_failures import SiblingFailures
 from caxton.langgraph._served.streaming import Streams
 from caxton.langgraph._served.task_order import TaskOrder
 from caxton.langgraph._served.timeline import Timeline
@@ -63,12 +60,7 @@ class Execution:
         self._marks, self._answers, self._timeline = marks, answers, timeline
         self._streams, self._restarts = streams, restarts
         self._live, self._root = marks.run._live, Node()
-        # The operations whose failures have ended a node, and have not reached its parent yet.
-        self._fatal: frozenset[str] = frozenset()
-        # The `requests` of the nodes inside tools, by prefix.
-        self._requests: dict[str, dict[object, str]] = {}
-        # The exceptions that the code has got, until the tool that got one has returned.
-        self._raised: dict[str, OperationFailed] = {}
+        self._failures = SiblingFailures(self._live, self._root)
         self._timeouts = self._live.node_timeouts or NodeTimeouts(self._live.scheduler)
         self._live.node_timeouts = self._timeouts
         self._pool = ThreadPoolExecutor(_THREADS, "caxton-node")
@@ -89,10 +81,10 @@ class Execution:
         return self._any_works(self._root.leaves())
 
     def failed(self, error: OperationFailed) -> None:
-        self._raised[error.key] = error
+        self._failures.raised[error.key] = error
 
     def has_unreached(self) -> bool:
-        if not (node := _calling_node()) or not node.parent:
+        if not (node := calling_node()) or not node.parent:
             return False
         visit = self._timeline.visit(node.owner)
         calls = node.owner.calls
@@ -100,34 +92,7 @@ class Execution:
         return node.key in makers or self._answers.has_unused(node, visit)
 
     def unseen_failure(self) -> int:
-        own = (_calling_node() or self._root).requests
-        if not self._live.history.failures or not (self._fatal or own):
-            return 0
-
-        def is_unseen(key: str) -> bool:
-            other = self._requests.get(key.partition("/")[0] + "/", {})
-            return key in self._fatal or any(other.get(g, call) != call for g, call in own.items())
-
-        # A call beside one of its own tool may be a fallback for that one.
-        if own and any(not is_unseen(key) for key in self._related_calls()):
-            return 0
-        failures = self._live.history.failures
-        latest_first = sorted(failures, key=failures.__getitem__, reverse=True)
-        unseen = takewhile(lambda key: is_unseen(key) and not self._is_shared(key), latest_first)
-        return min((failures[key] for key in unseen), default=0)
-
-    def _is_shared(self, key: str) -> bool:
-        """A sibling that learns of a failure through a variable or an event may be its fallback."""
-        delivered = key not in self._live.scheduler.operations
-        return delivered and key in self._raised and may_have_shared(self._raised[key])
-
-    def _related_calls(self) -> Iterator[str]:
-        """Yields the running operations of all tools, and of the nodes around the caller."""
-        around = {each.prefix for each in (_calling_node() or self._root).lineage()}
-        for operation in self._live.root.running:
-            prefix = operation.key.partition("/")[0] + "/"
-            if prefix in around or prefix in self._requests:
-                yield operation.key
+        return self._failures.first_unseen()
 
     def interrupt(self, plain: Callable[..., Any], value: Any, response_schema: Any) -> Any:
         if (node := current_node.get()).is_foreign:
@@ -142,14 +107,16 @@ class Execution:
             raise stop
 
     def _end_left_over(self) -> None:
-        node, branch = (context := _node_context()).get(current_node), current_branch()
+        node, branch = (context := node_context()).get(current_node), current_branch()
         if node and not self._live.scope().owner and context.run(node.is_left_over, branch):
             raise HandlerExit("a retry of the node or tool has replaced this code")
 
     def check(self, operation: Operation) -> None:
-        if (node := _calling_node()) and node.parent:
+        if (node := calling_node()) and node.parent:
             self._restarts.check(node, operation)
-            keep_handled_failure(self._live, operation.key, self._raised.get(operation.key))
+            keep_handled_failure(
+                self._live, operation.key, self._failures.raised.get(operation.key)
+            )
             node.owner.calls.keep_failures()
             node.owner.calls.start_flush()
 
@@ -236,13 +203,13 @@ class Execution:
         # LangGraph now cancels the other nodes, unless they have threads of their own.
         if isinstance(error, Exception | HandlerExit) and not task.is_call and not is_blocking():
             keys = {error.key} if isinstance(error, OperationFailed) else set()
-            self._fatal |= keys
+            self._failures.fatal |= keys
             together = parent.failed_keys.setdefault(task.namespace, set())
             together.update(keys, vars(error).get("_nested", ()))
             try:
                 await self._let_finish(parent, f"'{task.name}' failed with {describe(error)}")
             finally:
-                self._fatal -= keys
+                self._failures.fatal -= keys
                 parent.failed_keys.pop(task.namespace, None)
                 # LangGraph raises only one of the failures, but a resume must retry them all.
                 if keys:
@@ -260,7 +227,7 @@ class Execution:
                 await calls.flush()
             result = await execute()
             for own in node.round().keys:
-                self._raised.pop(own, None)
+                self._failures.raised.pop(own, None)
             await self._store_output(node)
             # The result of a sole tool is saved with its node, and may be retried with it.
             if parent.tool_count > 1 or is_blocking():
@@ -274,7 +241,7 @@ class Execution:
         callers_round = parent.round()
         parent.children.add(node)
         if node.requests:
-            self._requests[node.prefix] = node.requests
+            self._failures.requests[node.prefix] = node.requests
         own, pool = current_node.set(node), own_executor.set(self._pool)
         tool = in_tool.set(in_tool.get() or node.owner is not node)
         try:
@@ -379,18 +346,3 @@ class Execution:
         with self._live.lock:
             waits = {o.key.partition("/")[0] + "/" for o in self._live.root.queue.open if o.waiters}
         return any(node.prefix not in waits and not node.cap_waits for node in nodes)
-
-
-def _node_context() -> Context:
-    """A thread that a node starts inherits no context."""
-    inherited = None if current_node.get(None) else starter()
-    return inherited.copy() if inherited else copy_context()
-
-
-def _calling_node() -> Node | None:
-    return _node_context().get(current_node)
-
-
-def node_keys() -> KeySpace | None:
-    node = (context := _node_context()).get(current_node)
-    return context.run(node.round) if node and node.parent else None

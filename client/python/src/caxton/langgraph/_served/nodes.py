@@ -11,7 +11,7 @@ import time
 from collections import Counter
 from collections.abc import Iterator
 from contextlib import suppress
-from contextvars import ContextVar
+from contextvars import Context, ContextVar, copy_context
 from itertools import pairwise
 from typing import Any
 from uuid import UUID
@@ -23,6 +23,7 @@ from caxton._engine.branches import Branch
 from caxton._engine.keys import KeySpace
 from caxton._engine.places import current_branch
 from caxton._engine.scope import Operation
+from caxton._engine.thread_hooks import starter
 from caxton.langgraph._served.calls import Calls, Slot
 from caxton.langgraph._served.hooks import Task, subgraph_number
 from caxton.langgraph._served.identity import fingerprint
@@ -196,3 +197,18 @@ class Node:
             yield self
         for child in list(self.children):
             yield from child.leaves()
+
+
+def node_context() -> Context:
+    """A thread that a node starts inherits no context."""
+    inherited = None if current_node.get(None) else starter()
+    return inherited.copy() if inherited else copy_context()
+
+
+def calling_node() -> Node | None:
+    return node_context().get(current_node)
+
+
+def node_keys() -> KeySpace | None:
+    node = (context := node_context()).get(current_node)
+    return context.run(node.round) if node and node.parent else None
