@@ -85,7 +85,7 @@ def java(source):
 
 def node(*arguments):
     if not (ROOT / "client/typescript/build").exists():
-        pytest.skip("run bin/lib/typescript.sh build first")
+        subprocess.run([ROOT / "bin/lib/typescript.sh", "build"], check=True)
     return ["node", *arguments]
 
 
