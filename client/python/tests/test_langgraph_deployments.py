@@ -2,7 +2,7 @@
 
 import pytest
 from langchain_core.messages import AIMessage
-from langgraph.func import task
+from langgraph.func import entrypoint, task
 from langgraph.graph import MessagesState, StateGraph
 from langgraph.prebuilt import ToolNode
 from langgraph.types import Command, Send, interrupt
@@ -10,16 +10,21 @@ from test_langgraph_serving import State, answer, parallel
 
 from caxton import App, RunFailed, current_run
 from caxton.langgraph import serve_graph
+from caxton.testing import check_replay
 
 START = {"items": []}
 
 
 def deploy(app, *versions):
+    return move(app, *(parallel(**nodes).compile() for nodes in versions))
+
+
+def move(app, old, new):
     """Starts a run on the first graph, and answers its question on the second."""
-    first = serve_graph(app, parallel(**versions[0]).compile(), name="g")
+    first = serve_graph(app, old, name="g")
     with app.worker():
         question = (handle := first.submit_sync(START)).question_sync(timeout=30)
-    serve_graph(second := App(app.client), parallel(**versions[1]).compile(), name="g")
+    serve_graph(second := App(app.client), new, name="g")
     with second.worker():
         handle.answer_sync(question.key, "yes")
         return handle.result_sync(30)
@@ -98,6 +103,49 @@ def test_a_run_whose_node_was_removed_fails(app):
 
     with pytest.raises(RunFailed, match="no longer has the node 'ship'"):
         deploy(app, {"ship": ship}, {"send": ship})
+
+
+@pytest.mark.parametrize("defer", [False, True])
+@pytest.mark.parametrize("new", [("b", "send"), ("c", "ship")])
+def test_a_run_whose_join_was_changed_fails(app, new, defer):
+    def graph(second, last):
+        builder = parallel(**{"a": lambda _: None, second: lambda _: None})
+        builder.add_node(last, lambda _: {"items": [interrupt("Ship?")]}, defer=defer)
+        return builder.add_edge(["a", second], last).compile()
+
+    with pytest.raises(RunFailed, match=r"no longer has the join 'a\+b:ship'"):
+        move(app, graph("b", "ship"), graph(*new))
+
+
+def test_a_join_that_the_run_has_passed_may_be_removed(app):
+    def ship(state):
+        return {"items": [interrupt("Ship?")]}
+
+    old = parallel(a=lambda _: None, b=lambda _: None).add_node("pack", lambda _: None)
+    old.add_node(ship).add_edge(["a", "b"], "pack").add_edge("pack", "ship")
+    assert move(app, old.compile(), parallel(ship=ship).compile())["items"] == [True]
+
+
+def test_a_run_whose_entrypoint_was_renamed_fails(app):
+    paid = []
+
+    def flow(name):
+        async def body(_):
+            await payment(paid, "charge", "task")()
+            return interrupt("Ship?")
+
+        body.__name__ = name
+        return entrypoint()(body)
+
+    with pytest.raises(RunFailed, match="no longer has the entrypoint 'order'"):
+        move(app, flow("order"), flow("place_order"))
+    assert paid == ["charge"]
+
+
+def test_a_replay_says_why_it_rejects_a_graph(app):
+    served = serve_graph(app, parallel(a=lambda _: None).compile(), name="g")
+    with pytest.raises(TypeError, match="lacks its checkpoints"):
+        check_replay(served, "run.json")
 
 
 @pytest.mark.parametrize("wrong", [Send("typo", START), "typo"])

@@ -9,6 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 from langchain.agents.middleware import ToolRetryMiddleware
 from langchain_core.messages import AIMessage
+from langgraph.checkpoint.memory import InMemorySaver
 from langgraph.func import task
 from langgraph.graph import START, StateGraph
 from langgraph.prebuilt import ToolNode
@@ -294,7 +295,8 @@ def test_the_callers_other_work_is_no_fallback_for_a_task(app):
     assert sorted(pay.calls) == ["card", "log", "mail"]
 
 
-def test_a_middlewares_own_task_outlives_the_tries_of_its_tool(app):
+@pytest.mark.parametrize("pauses", [False, True])
+def test_a_middlewares_own_task_outlives_the_tries_of_its_tool(app, pauses):
     pay = Provider("card")
 
     @task
@@ -304,7 +306,37 @@ def test_a_middlewares_own_task_outlives_the_tries_of_its_tool(app):
 
     async def retry(request, handler):
         audited = audit()
-        await asyncio.sleep(0.1)
+        if pauses:
+            await asyncio.sleep(0.1)
+        try:
+            return await handler(request)
+        except EffectFailed:
+            return await handler(request)
+        finally:
+            await audited
+
+    async def node(state):
+        await as_tool(lambda: pay("card"), awrap_tool_call=retry)
+
+    retried(app, node, None)
+    assert sorted(pay.calls) == ["audit", "card"]
+
+
+@pytest.mark.long
+def test_a_middlewares_own_foreign_graph_outlives_the_tries_of_its_tool(app):
+    pay = Provider("card")
+
+    async def audit(state):
+        await asyncio.sleep(0.6)
+        await pay("audit")
+
+    graph = parallel(audit=audit).compile(checkpointer=InMemorySaver())
+
+    async def retry(request, handler):
+        audited = asyncio.create_task(
+            graph.ainvoke({"items": []}, {"configurable": {"thread_id": "own"}})
+        )
+        await asyncio.sleep(0.2)
         try:
             return await handler(request)
         except EffectFailed:

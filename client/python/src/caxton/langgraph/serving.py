@@ -25,7 +25,7 @@ from caxton.langgraph._served import hooks
 from caxton.langgraph._served.answers import Answers
 from caxton.langgraph._served.branches import merge_stopped
 from caxton.langgraph._served.checkpoints import INVOCATION, Marks, last_metadata
-from caxton.langgraph._served.execution import BREAKPOINTS
+from caxton.langgraph._served.execution import BREAKPOINTS, REMOVED
 from caxton.langgraph._served.metering import Units, metered
 from caxton.langgraph._served.nodes import node_keys
 from caxton.langgraph._served.released import ReleasedTurn
@@ -88,7 +88,7 @@ def serve_graph(
             fenced._records.own(*own_thread(run.id))
         has_run = "thread" in run._live.history.entries
         # These are recorded, because a fork has a new id.
-        ids: dict[str, Any] = await run.step("thread", _new_ids, run, fenced, graph.channels)
+        ids: dict[str, Any] = await run.step("thread", _new_ids, run, fenced, graph)
         if "keys" not in ids:
             config = _thread(ids["thread"])
             config["metadata"] = {INVOCATION: ids["invocation"]}
@@ -96,6 +96,8 @@ def serve_graph(
             bound = graph.copy({"checkpointer": fenced})
             turn = ReleasedTurn(run, bound, config, context and context(run), on_interrupt)
             return await turn.finish(graph_input, has_begun)
+        if (entry := ids.get("entrypoint")) and entry not in graph.nodes:
+            raise FinalFailure(REMOVED.format(f"entrypoint '{entry}'"))
         request = parse(graph, graph_input, ids["thread"], modes)
         if context:
             if request.context is not None:
@@ -124,7 +126,9 @@ def serve_graph(
             return output(state)
         return fitted(run, state) if isinstance(graph, CompiledStateGraph) else state
 
-    return app.task(name=name, **options)(invoke)
+    served = app.task(name=name, **options)(invoke)
+    vars(served)["_is_graph"] = True
+    return served
 
 
 def _thread(id: str) -> RunnableConfig:
@@ -143,13 +147,17 @@ async def _original_ids(run: Run) -> dict[str, Any]:
     return dict(json.loads(await run.client._references.load(found[0].result)))
 
 
-async def _new_ids(run: Run, saver: CaxtonSaver, channels: dict[str, Any]) -> dict[str, Any]:
+async def _new_ids(
+    run: Run, saver: CaxtonSaver, graph: Pregel[Any, Any, Any, Any]
+) -> dict[str, Any]:
+    # Keys derive from this name, but no checkpoint shows that it has changed.
+    entry = {"entrypoint": next(iter(graph.nodes)) if len(graph.nodes) == 1 else ""}
     if "after" in (original := await _original_ids(run)):
-        return original | {"is_fork": True}
+        return original | entry | {"is_fork": True}
     thread = run.ordering_key or run.id
     if run.ordering_key:
-        await merge_stopped(Marks(run, thread, "", is_fork=False, saver=saver), channels)
+        await merge_stopped(Marks(run, thread, "", is_fork=False, saver=saver), graph.channels)
     last = await anext(saver._find(_thread(thread)), None)
     after = last[0].id if last else ""
     # An older SDK expects only strings here, so it fails instead of using other keys.
-    return {"thread": thread, "invocation": secrets.token_hex(8), "after": after, "keys": 2}
+    return {"thread": thread, "invocation": secrets.token_hex(8), "after": after, "keys": 2} | entry

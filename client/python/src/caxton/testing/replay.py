@@ -32,6 +32,11 @@ async def check_replay_async(
     served = function._app._queues.get(function.name) if isinstance(function, Function) else None
     if not served or not isinstance(handler := served.handler, Handler):
         raise TypeError(f"{function!r} cannot be replayed; pass a function that has @app.task")
+    if hasattr(function, "_is_graph"):
+        raise TypeError(
+            f"the graph '{function.name}' cannot be replayed, because an export lacks its "
+            "checkpoints. Let its runs finish on their version"
+        )
     run, entries = read_export(export)
     if run.task.queue != function.name:
         raise ValueError(f"{export} is a run of '{run.task.queue}', not of '{function.name}'")

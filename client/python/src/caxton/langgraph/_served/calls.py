@@ -5,12 +5,14 @@ the node runs again. It also forgets finished tools and handled failures.
 """
 
 import asyncio
+import sys
 import threading
 from collections import Counter, defaultdict
 from collections.abc import Awaitable, Callable
 from typing import Any, NamedTuple
 
 from caxton import _failures
+from caxton._engine.history import History
 from caxton._log import describe
 from caxton._runtime import Job, start_io
 from caxton.errors import FinalFailure, OperationFailed
@@ -32,12 +34,21 @@ class Slot(NamedTuple):
     number: int
     input: str
     caller: int
+    # The step or effect that made the call. Once that has finished, the call is never made again.
+    within: str = ""
+
+    def position(self) -> object:
+        return [self.within, self.place] if self.within else self.place
 
 
 class Calls:
     def __init__(
-        self, saved: dict[int, Notes], save: Callable[[int, Notes], Awaitable[None]]
+        self,
+        saved: dict[int, Notes],
+        save: Callable[[int, Notes], Awaitable[None]],
+        history: History,
     ) -> None:
+        self._history = history
         self.notes = {
             key: value for number in sorted(saved) for key, value in saved[number].items()
         }
@@ -75,36 +86,60 @@ class Calls:
             await before.wait()
         await self._save(number, batch)
 
-    def claim(self, round: int, kind: str, name: str, input: str, nodes: set[str]) -> Slot:
-        """Prefers the recorded call with the same input. An input may also contain the time."""
+    def claim(
+        self, round: int, kind: str, name: str, input: str, nodes: set[str], within: str
+    ) -> Slot:
         with self._lock:
             if round != self._round:
                 self._begin(round)
             own = asyncio.current_task() if asyncio._get_running_loop() else threading.get_ident()
             caller = self._callers.setdefault(own, len(self._callers))
-            free = self._free[name]
-            slot = next((each for each in free if each.input == input), None)
-            lender = None if slot else self._lent.get((name, input))
-            if lender is not None and (lender != caller or round == 1):
-                raise FinalFailure(_REORDERED)
-            if not slot and (own_slots := [s for s in free if s.caller == caller]):
-                slot = next((s for s in own_slots if self._shares_a_node(s, nodes)), None)
-                if not slot and round == 1:
-                    raise FinalFailure(_REORDERED)
-            if slot and slot.input != input:
-                self._lent[name, slot.input] = caller
-            if slot:
-                free.remove(slot)
+            if slot := self._match(name, input, nodes, caller):
+                self._free[name].remove(slot)
             # A RetryPolicy runs the calls again, but they keep their keys.
             if not slot or round > 1 or slot in self._retried:
                 place = slot.place if slot else self._next[name]
-                self._add(slot := Slot(kind, name, place, self._next[kind], input, caller))
+                self._add(slot := Slot(kind, name, place, self._next[kind], input, caller, within))
                 self.note(f"call/{name}/{place}", list(slot))
                 if nodes:
                     self.note(f"nodes/{name}/{place}", sorted(nodes))
+                if isinstance(handled := sys.exception(), OperationFailed):
+                    self.note(f"fallback/{kind}/{slot.number}", handled.key)
             self.unclaimed.discard(f"call/{name}/{slot.place}")
             self.keep_failures()
             return slot
+
+    def _match(self, name: str, input: str, nodes: set[str], caller: int) -> Slot | None:
+        """Prefers the recorded call with the same input. An input may also contain the time."""
+        free = self._free[name]
+        if slot := next((each for each in free if each.input == input), None):
+            return slot
+        if self._lent.get((name, input), caller) != caller:
+            raise FinalFailure(_REORDERED)
+        own = [s for s in free if s.caller == caller and not self._lost_its_cause("fallback", s)]
+        for slot in own:
+            # It may have been a fallback too, so only its keys are safe to take.
+            if self._lost_its_cause("after", slot):
+                self._retried.add(slot)
+                return slot
+            if self._shares_a_node(slot, nodes):
+                self._lent[name, slot.input] = -1 if self._has_progress(slot) else caller
+                return slot
+        if own and self._round == 1:
+            raise FinalFailure(_REORDERED)
+        return None
+
+    def _lost_its_cause(self, relation: str, slot: Slot) -> bool:
+        """Whether a resume has removed the failure that preceded the call."""
+        cause = self.notes.get(f"{relation}/{slot.kind}/{slot.number}")
+        return bool(cause) and cause not in self._history.failures
+
+    def _has_progress(self, slot: Slot) -> bool:
+        """It has none in a retry, or after a fork has left its original."""
+        return self._round == 1 and (
+            f"call/{slot.name}/{slot.place}" in self.unclaimed
+            or all(entry.reused for entry in list(self._history.entries.values()))
+        )
 
     def _shares_a_node(self, slot: Slot, nodes: set[str]) -> bool:
         """Otherwise it belongs to another subgraph, whose checkpoint this one must not take."""

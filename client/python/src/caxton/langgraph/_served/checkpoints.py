@@ -74,7 +74,7 @@ class Marks:
                 await self.saver.aput_writes(config, [(_NOTES, notes)], f"{task.id}+{number}")
 
         inherited = self._inherited.get(node.key, {}) if node.first_round == 1 else {}
-        return Calls({0: inherited} | self.notes.pop(task.id, {}), save)
+        return Calls({0: inherited} | self.notes.pop(task.id, {}), save, self.run._live.history)
 
     def stored(self, config: RunnableConfig) -> RunnableConfig:
         return self._renamed(config, "", self.branch)

@@ -31,7 +31,7 @@ from caxton.langgraph._served.except_clauses import is_cleaning_up
 from caxton.langgraph._served.identity import fingerprint
 from caxton.langgraph._served.nodes import Node, calling_node, current_node, node_context
 from caxton.langgraph._served.restarts import Restarts
-from caxton.langgraph._served.retries import keep_handled_failure
+from caxton.langgraph._served.retries import keep_handled_failure, preceding_failure
 from caxton.langgraph._served.sibling_failures import SiblingFailures
 from caxton.langgraph._served.streaming import Streams
 from caxton.langgraph._served.task_order import TaskOrder
@@ -40,6 +40,9 @@ from caxton.langgraph._served.timeline import Timeline
 BREAKPOINTS = (
     "a served graph cannot use interrupt_before or interrupt_after. "
     "Call interrupt() in the node instead"
+)
+REMOVED = (
+    "the graph no longer has the {}, at which this run continues. Restore it, and resume the run"
 )
 # Threads start on demand. Nodes may wait for each other, so a queue for threads could deadlock.
 _THREADS = sys.maxsize
@@ -137,8 +140,7 @@ class Execution:
         await self._timeouts.hold(self._begin_unit(slot, lifetime)[0])
 
     def _begin_unit(self, slot: Slot, lifetime: ExitStack) -> tuple[str, Branch | None]:
-        node = current_node.get()
-        key = f"{node.prefix}{slot.kind}-{fingerprint(slot.name, slot.place)[:12]}"
+        key = _unit_key(node := current_node.get(), slot)
         unit = self._timeouts.unit(key, node.round().rounds, streams=slot.kind == "graph")
         return key, lifetime.enter_context(unit)
 
@@ -147,11 +149,10 @@ class Execution:
         current_node.get().owner.calls.raise_kept_failure("graph", number)
         return number
 
-    def reject_removed(self, thread: str, node: str) -> None:
+    def reject_removed(self, thread: str, part: str) -> None:
         """LangGraph would end the graph as if its work were done."""
         if thread == self._marks.thread:
-            problem = f"the graph no longer has the node '{node}', at which this run continues"
-            raise self._live.fail(FinalFailure(f"{problem}. Restore it, and resume the run"))
+            raise self._live.fail(FinalFailure(REMOVED.format(part)))
 
     def channels(self, config: RunnableConfig, declared: Any) -> Any:
         if (place := config["configurable"]).get("thread_id") != self._marks.thread:
@@ -161,12 +162,13 @@ class Execution:
 
     def _claim(self, kind: str, name: object, input: Any, nodes: Iterable[str] = ()) -> Slot:
         self._end_left_over()
+        node, within = current_node.get(), self._live.scope().owner
         try:
-            slot = (node := current_node.get()).claim(kind, name, input, set(nodes) - {START})
+            slot = node.claim(kind, name, input, set(nodes) - {START}, within.key if within else "")
         except FinalFailure as swapped:
             raise self._live.fail(swapped) from None
         # A finished step or tool is skipped with its calls, so a marker must not count those.
-        maker = "" if self._live.scope().owner else node.key
+        maker = "" if within else node.key
         key = f"by/call/{slot.name}/{slot.place}"
         if maker != node.owner.key and key not in node.owner.calls.notes:
             node.owner.calls.note(key, maker)
@@ -197,9 +199,9 @@ class Execution:
         # After a failed conditional edge, these would mark the node as finished without successors.
         task.writes.clear()
         if isinstance(error, Exception) and task.is_call:
-            parent.owner.calls.failed("task", task.position[0], error)
+            self._fail_call(parent, "task", task.position[0], error)
         elif isinstance(error, Exception) and parent.parent and not node.is_foreign:
-            parent.owner.calls.failed("graph", hooks.subgraph_number(task.namespace), error)
+            self._fail_call(parent, "graph", hooks.subgraph_number(task.namespace), error)
         # LangGraph now cancels the other nodes, unless they have threads of their own.
         if isinstance(error, Exception | HandlerExit) and not task.is_call and not is_blocking():
             keys = {error.key} if isinstance(error, OperationFailed) else set()
@@ -214,6 +216,12 @@ class Execution:
                 # LangGraph raises only one of the failures, but a resume must retry them all.
                 if keys:
                     vars(error)["_nested"] = sorted(together - keys)
+
+    def _fail_call(self, caller: Node, kind: str, number: int, error: Exception) -> None:
+        (calls := caller.owner.calls).failed(kind, number, error)
+        slot = calls.slots.get((kind, number))
+        if slot and (cause := preceding_failure(self._live, _unit_key(caller, slot))):
+            calls.note(f"after/{kind}/{number}", cause)
 
     async def run_tool(self, call: Any, execute: Callable[[], Awaitable[Any]]) -> Any:
         parent = current_node.get()
@@ -346,3 +354,7 @@ class Execution:
         with self._live.lock:
             waits = {o.key.partition("/")[0] + "/" for o in self._live.root.queue.open if o.waiters}
         return any(node.prefix not in waits and not node.cap_waits for node in nodes)
+
+
+def _unit_key(caller: Node, slot: Slot) -> str:
+    return f"{caller.prefix}{slot.kind}-{fingerprint(slot.name, slot.place)[:12]}"

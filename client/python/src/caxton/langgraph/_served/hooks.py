@@ -27,7 +27,7 @@ from caxton._runtime import blocking
 
 INTERRUPT, RETURN, ERROR = "__interrupt__", "__return__", "__error__"
 _RUNTIME, _CALL, _SCRATCHPAD = "__pregel_runtime", "__pregel_call", "__pregel_scratchpad"
-_TRIGGER, _SENDS = "branch:to:", "__pregel_tasks"
+_TRIGGER, _JOIN, _SENDS = "branch:to:", "join:", "__pregel_tasks"
 
 
 @dataclass
@@ -65,7 +65,7 @@ class Host(Protocol):
     def call(self, name: str, input: Any, start: Callable[[int], Any], is_async: bool) -> Any: ...
     def start_subgraph(self, nodes: list[str], input: Any) -> int: ...
     async def hold_subgraph(self, number: int, lifetime: ExitStack) -> None: ...
-    def reject_removed(self, thread: str, node: str) -> None: ...
+    def reject_removed(self, thread: str, part: str) -> None: ...
     def channels(self, config: RunnableConfig, declared: Any) -> Any: ...
     def interrupt(self, plain: Callable[..., Any], value: Any, response_schema: Any) -> Any: ...
 
@@ -157,22 +157,26 @@ async def _enter_graph(served: Host, plain: Any, loop: Any) -> Any:
 def _tick(served: Host, plain: Any, loop: Any) -> Any:
     # Only a loaded checkpoint can come from other code, and an input discards its next nodes.
     is_first, loop._caxton_ticked = not hasattr(loop, "_caxton_ticked"), True
-    if is_first and loop.checkpoint_metadata["source"] != "input":
+    if is_first and loop.checkpoint_metadata.get("source") != "input":
         values = loop.checkpoint["channel_values"]
         sent = [(_SENDS, each) for each in values.get(_SENDS, ())]
         pending = [each[1:] for each in loop.checkpoint_pending_writes]
         for write in (*values.items(), *sent, *pending):
-            if node := _unknown_target(loop, *write):
-                served.reject_removed(loop.config["configurable"].get("thread_id"), node)
+            if part := _removed_part(loop, *write):
+                served.reject_removed(loop.config["configurable"].get("thread_id"), part)
     return plain(loop)
 
 
-def _unknown_target(loop: Any, channel: str, value: Any) -> str:
+def _removed_part(loop: Any, channel: str, value: Any) -> str:
+    if channel.startswith(_JOIN) and channel not in loop.channels:
+        # A deferred join also stores whether it has finished.
+        arrived = value[0] if isinstance(value, tuple | list) else value
+        return f"join '{channel.removeprefix(_JOIN)}'" if arrived else ""
     if channel == _SENDS:
         node = str(getattr(value, "node", ""))
     else:
         node = channel.removeprefix(_TRIGGER) if channel.startswith(_TRIGGER) else ""
-    return "" if node in loop.nodes else node
+    return f"node '{node}'" if node and node not in loop.nodes else ""
 
 
 def _forward(value: Any, *, response_schema: Any, _hook: Any) -> Any:
@@ -219,8 +223,8 @@ async def _run(
         result = await plain(task, *args, configurable=changes, **options)
         # LangGraph would save and then ignore these, which would look like a removed node.
         for index, each in reversed([*enumerate(task.writes)]):
-            if target := _unknown_target(loop, *each):
-                log.warning("the graph has no node '%s' to go to", target)
+            if target := _removed_part(loop, *each):
+                log.warning("the graph has no %s to go to", target)
                 del task.writes[index]
         return result
 

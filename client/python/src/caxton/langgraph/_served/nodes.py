@@ -67,8 +67,9 @@ class Node:
         self._purpose = ""
         # A retry of the parent is a new round for this node too.
         self.first_round = 1
-        # Otherwise a tool's middleware has started it, and it outlives the tool's tries.
-        self._in_try = bool(parent and (parent.owner is parent or parent.tools))
+        # The calls of a tool's middleware, whose nodes outlive the tool's tries.
+        self._middleware_calls: set[Slot] = set()
+        self._in_try = True
         self.tool_failed_at = 0.0
         # Part of a graph that has its own thread, and that a node invokes like any other code.
         self.is_foreign = False
@@ -119,19 +120,24 @@ class Node:
                 return int(self.first_round + info.node_attempt - 1)
         return 0
 
-    def claim(self, kind: str, name: object, input: Any, nodes: set[str]) -> Slot:
+    def claim(self, kind: str, name: object, input: Any, nodes: set[str], within: str) -> Slot:
         round = self.owner.round().rounds - self.owner.first_round + 1
-        name = fingerprint(self.key, kind, name)[:16]
-        slot = self.owner.calls.claim(round, kind, name, fingerprint(input)[:16], nodes)
+        name = fingerprint(self.key, kind, [name, within] if within else name)[:16]
+        slot = self.owner.calls.claim(round, kind, name, fingerprint(input)[:16], nodes, within)
         self._round.slots.append(slot)
+        if self._is_in_middleware():
+            self._middleware_calls.add(slot)
         return slot
+
+    def _is_in_middleware(self) -> bool:
+        return self.owner is not self and not self.tools
 
     def start_tool(self) -> None:
         """A middleware that retries a tool begins a new round."""
-        if self.owner is not self and self.tool_has_failed and not self.tools:
+        if self._is_in_middleware() and self.tool_has_failed:
             self.owner.calls.retry(self._round.slots)
             self._round = Round(self.prefix, self._round.rounds + 1)
-        if self.owner is not self and not self.tools:
+        if self._is_in_middleware():
             failed = self._tool_tries if self.tool_has_failed else []
             self._tool_tries = [*failed, (current_branch(), time.monotonic(), self.tool_failed_at)]
         self.tool_count += 1
@@ -141,15 +147,18 @@ class Node:
         foreign = self.is_foreign or task.thread != thread or is_root
         step = self.step if task.is_call else task.step - self.first_steps.get(task.namespace, 0)
         place: object = [step, task.position]
+        slot = None
         if foreign:
             place = task.id
         elif task.is_call:
-            place = self.owner.calls.slots["task", task.position[0]].place
+            place = (slot := self.owner.calls.slots["task", task.position[0]]).position()
         elif self.parent:
-            place = [self.owner.calls.slots["graph", subgraph_number(task.namespace)].place, place]
+            slot = self.owner.calls.slots["graph", subgraph_number(task.namespace)]
+            place = [slot.position(), place]
         node = self._add(fingerprint(self.key, task.name, place), task.id)
         node.path, node.step, node.is_foreign = (*self.path, task.name), step, foreign
         node.is_saved &= task.is_saved
+        node._in_try = slot not in self._middleware_calls if slot else not self._is_in_middleware()
         node.namespace = task.id if task.is_call else task.namespace
         if isinstance(task.position[0], int):
             node._subject = task.input

@@ -32,6 +32,17 @@ def keep_handled_failure(live: Invocation, key: str, error: BaseException | None
                 return live.handled.add(key)
 
 
+def preceding_failure(live: Invocation, key: str) -> str:
+    """Returns the last failed operation of the same node to which this call can be a reaction."""
+    waits = live.node_timeouts.waits if live.node_timeouts else {}
+    if call := waits.get(key):
+        for failed in reversed([*live.history.failures]):
+            wait = waits.get(failed)
+            if wait and wait.branch.root() is call.branch.root() and call.follows(wait, False):
+                return failed
+    return ""
+
+
 def _calls(live: Invocation, waits: list[Wait]) -> Iterator[Wait]:
     """Yields the operations that may have acted, in each round that did more than replay them."""
     history = live.history

@@ -1,0 +1,180 @@
+"""A node that runs again gives the saved progress of a task or subgraph only to the same call."""
+
+import itertools
+from contextlib import suppress
+
+import pytest
+from langgraph.func import task
+from langgraph.graph import StateGraph
+from langgraph.types import interrupt
+from test_langgraph_deployments import START, deploy
+from test_langgraph_retries import Provider, retried
+from test_langgraph_serving import State, parallel
+
+from caxton import EffectFailed, RunFailed, current_run
+from caxton.langgraph import serve_graph
+
+WAYS = ["task", "equal subgraphs", "different subgraphs"]
+
+
+def caller(way, work):
+    """Returns a function that passes its argument to `work`, through LangGraph."""
+
+    async def node(state):
+        return {"items": [await work(state["items"][0])]}
+
+    async def call(text):
+        if way == "task":
+            return await task(work)(text)
+        graph = parallel(**{"model" if way == "equal subgraphs" else text: node}).compile()
+        return (await graph.ainvoke({"items": [text]}))["items"][-1]
+
+    return call
+
+
+def resumed(app, node, retry):
+    served = serve_graph(app, parallel(n=node).compile(), name="g", attempts=1)
+    with app.worker():
+        with pytest.raises(RunFailed):
+            (handle := served.submit_sync(START)).result_sync(30)
+        keys = [each.key for each in handle.history_sync() if each.key.endswith(f"/{retry}")]
+        handle.resume_sync(retry=keys)
+        return handle.result_sync(30)
+
+
+@pytest.mark.parametrize("way", WAYS)
+def test_a_call_does_not_get_the_result_of_one_in_a_finished_step(app, way):
+    async def shout(text):
+        return text.upper()
+
+    async def node(state):
+        first = await current_run().step("draft", caller(way, shout), "draft", returns=str)
+        interrupt("Go on?")
+        return {"items": [first, await caller(way, shout)("final")]}
+
+    assert deploy(app, {"n": node}, {"n": node})["items"] == ["DRAFT", "FINAL"]
+
+
+@pytest.mark.parametrize("first", ["effect", "call", "loop"])
+@pytest.mark.parametrize("way", WAYS)
+def test_a_resume_leaves_a_fallback_that_has_failed(app, way, first):
+    provider = Provider("card", "wallet")
+
+    async def pay(name):
+        await provider(name)
+        return name
+
+    async def node(state):
+        call = caller(way, pay)
+        paid = None
+        try:
+            paid = await (pay if first == "effect" else call)("card")
+        except EffectFailed:
+            if first != "loop":
+                paid = await call("wallet")
+        return {"items": [paid or await call("wallet"), await call("receipt")]}
+
+    assert resumed(app, node, "card")["items"] == provider.calls == ["card", "receipt"]
+
+
+def test_a_fork_may_plan_other_items(app):
+    plans = [["a", "b"], ["c", "a"]]
+
+    @task
+    async def work(item):
+        return item.upper()
+
+    async def plan(state):
+        return {"items": await current_run().step("plan", lambda: plans.pop(0))}
+
+    async def act(state):
+        return {"items": [await work(each) for each in state["items"]]}
+
+    graph = StateGraph(State).add_sequence([plan, act]).set_entry_point("plan").compile()
+    served = serve_graph(app, graph, name="g")
+    with app.worker():
+        (handle := served.submit_sync(START)).result_sync(30)
+        key = next(each.key for each in handle.history_sync() if each.key.endswith("/plan"))
+        assert handle.fork_sync(key).result_sync(30)["items"] == ["c", "a", "C", "A"]
+
+
+def test_a_fork_does_not_give_an_inherited_result_to_another_input(app):
+    plans = [["a", "b"], ["c", "a"]]
+
+    @task
+    async def work(item):
+        return item.upper()
+
+    async def node(state):
+        plan = plans.pop(0)  # Like a node's own model call.
+        items = [await work(each) for each in plan]
+        await current_run().effect("ship", lambda call: None)
+        return {"items": items}
+
+    served = serve_graph(app, parallel(n=node).compile(), name="g", attempts=1)
+    with app.worker():
+        (handle := served.submit_sync(START)).result_sync(30)
+        key = next(each.key for each in handle.history_sync() if each.key.endswith("/ship"))
+        with pytest.raises(RunFailed, match="in another order"):
+            handle.fork_sync(key).result_sync(30)
+
+
+def test_a_call_after_an_ignored_failure_keeps_its_key(app):
+    provider, clock, keys = Provider("notify"), itertools.count(), []
+
+    def send(call):
+        keys.append(call.idempotency_key)
+        if len(keys) == 1:
+            raise RuntimeError("the provider has charged, but its reply is broken")
+
+    @task
+    async def charge(now):
+        await current_run().effect("charge", send)
+
+    async def node(state):
+        with suppress(EffectFailed):
+            await provider("notify")
+        await charge(next(clock))
+
+    resumed(app, node, "notify")
+    assert (len(set(keys)), provider.calls) == (1, ["notify"])
+
+
+@pytest.mark.parametrize("way", ["task", "equal subgraphs"])
+def test_a_resume_leaves_an_alert_that_has_succeeded(app, way):
+    provider, sent = Provider("card"), []
+
+    async def mail(text):
+        sent.append(text)
+        return text
+
+    async def node(state):
+        try:
+            await provider("card")
+        except EffectFailed:
+            await caller(way, mail)("declined")
+            raise
+        return {"items": [await caller(way, mail)("receipt")]}
+
+    assert (resumed(app, node, "card")["items"], sent) == (["receipt"], ["declined", "receipt"])
+
+
+def test_a_retry_keeps_the_place_of_a_call_after_a_finished_step(app):
+    provider, fails = Provider(), [True]
+
+    async def work(text):
+        await provider(text)
+        return text
+
+    @task
+    async def outer():
+        await current_run().step("draft", caller("task", work), "draft", returns=str)
+        return await caller("task", work)("final")
+
+    async def node(state):
+        await outer()
+        if fails and fails.pop():
+            raise ValueError("once")
+
+    retried(app, node)
+    assert provider.calls == ["draft", "final"]
