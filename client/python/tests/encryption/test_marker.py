@@ -84,8 +84,7 @@ def java(source):
 
 
 def node(*arguments):
-    if not (ROOT / "client/typescript/build").exists():
-        subprocess.run([ROOT / "bin/lib/typescript.sh", "build"], check=True)
+    subprocess.run([ROOT / "bin/lib/typescript.sh", "build"], check=True)
     return ["node", *arguments]
 
 

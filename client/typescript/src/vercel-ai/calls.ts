@@ -118,6 +118,7 @@ export async function recordCall(
     previous = call;
     const scope = current.getStore();
     operation = scope?.owner;
+    if (kind === "tool" && held) noteKey(operation?.scope);
     if (call.number > 1) skipEarlierTries(run.live);
     const watched = new Proxy(call, {
       get(target, field): unknown {

@@ -6,6 +6,7 @@ from functools import cache
 from typing import Any
 
 from caxton._engine.scope import Scope, current_scope
+from caxton._engine.timed_tools import timed_tools
 from caxton._log import log
 from caxton._protocol import Message, pb
 from caxton.charge import Charge, _Estimate, _message
@@ -49,8 +50,10 @@ class WatchedCall(EffectCall):
         return super().__getattribute__(name)
 
 
-def note_key(scope: Scope | None) -> None:
+def note_key(scope: Scope | None, is_new: bool = True) -> None:
     """A key that is sent inside a tool is defeated too if a model calls that tool again."""
+    for tool in timed_tools() if is_new else ():
+        tool.note_action()
     while scope and scope.owner:
         if scope.owner.call:
             vars(scope.owner.call)["_read_key"] = True

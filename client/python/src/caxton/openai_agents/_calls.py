@@ -19,7 +19,7 @@ from caxton._agent_context.rejection import OR_WARN
 from caxton._agent_context.restarts import check_repeat, earlier_tries
 from caxton._agent_owner import missing_call
 from caxton._agent_parts import joined, split
-from caxton._engine.effect_call import EffectCall, WatchedCall
+from caxton._engine.effect_call import EffectCall, WatchedCall, note_key
 from caxton._engine.tries import TRIES_DEFAULT, asks_for_later
 from caxton._engine.witnesses import witnesses
 from caxton._environment import allows_lost_changes
@@ -93,7 +93,7 @@ async def record(
     policy = tries_for(body, (), options, EffectOptions)
     interrupted = recover is not None and was_interrupted(state, key)
     holds = options.get("hold_for") is not None
-    full_key = state.run._live.key_space().prefix + key
+    full_key, caller = state.run._live.key_space().prefix + key, state.run._live.scope()
 
     def is_last(call: EffectCall, error: Exception) -> bool:
         held = holds and classify(error).kind >= Kind.SUSPECT
@@ -117,6 +117,8 @@ async def record(
         call.__class__ = WatchedCall
         # An interrupted try may have sent the key.
         vars(call)["_read_key"] = interrupted
+        if holds and not is_model:
+            note_key(caller)
         with setting(_call, call), setting(current, None):
             try:
                 outcome: Record | None = await asyncio.wait_for(body(), policy._limit)

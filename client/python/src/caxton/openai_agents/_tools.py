@@ -19,6 +19,7 @@ from caxton._agent_context.values import freeze, thaw
 from caxton._agent_keys import AgentRun
 from caxton._engine.doubt import in_tool
 from caxton._engine.loop_hooks import own_executor
+from caxton._engine.timed_tools import TimedTool
 from caxton._engine.witnesses import witnesses
 from caxton._log import describe, log
 from caxton.errors import EffectFailed, PayloadError
@@ -135,18 +136,20 @@ async def _invoke(state: State, tool: FunctionTool, context: Any, arguments: str
     key = await state.key(tool.name, "tool", id)
     if hasattr(tool, SUB_AGENT) or options is None:
         inner = None if options is None else State(state.run, state.settings, AgentRun(key), state)
+        timed = TimedTool(state.run._live, key)
         with (
+            nullcontext() if tool.timeout_seconds is None else timed.running(),
             inner.entered() if inner else setting(current, None),
             nullcontext() if inner else _own_threads(),
         ):
-            result = await _within_timeout(tool, context, arguments)
+            result = await _within_timeout(tool, context, arguments, timed)
         state.order.add(id, inner.order.resumes if inner else 0)
         return result
     return await _record(state, key, tool, context, arguments)
 
 
 async def _within_timeout(
-    tool: FunctionTool, context: Any, arguments: str, recorded: bool = False
+    tool: FunctionTool, context: Any, arguments: str, unrecorded: TimedTool | None = None
 ) -> Any:
     if (seconds := tool.timeout_seconds) is None:
         return await tool.on_invoke_tool(context, arguments)
@@ -157,8 +160,10 @@ async def _within_timeout(
         if not work.cancelled():  # The tool itself has raised it.
             return work.result()
         error = agents.ToolTimeoutError(tool.name, seconds)
-        if tool.timeout_behavior == "raise_exception" or (recorded and has_read_key()):
+        if tool.timeout_behavior == "raise_exception" or (not unrecorded and has_read_key()):
             raise error from cause
+        if unrecorded:
+            unrecorded.check_timeout()
         report = tool.timeout_error_function
         return await resolved(report(context, error)) if report else str(error)
 
@@ -178,7 +183,7 @@ async def _record(state: State, key: str, tool: FunctionTool, context: Any, argu
 
     async def call(own: Any) -> Record:
         with _own_threads():
-            result = await _within_timeout(raising, own, arguments, recorded=True)
+            result = await _within_timeout(raising, own, arguments)
         # An MCP tool leaves its custom data on the context.
         left = {k: v for k, v in vars(own).items() if vars(context).get(k) is None}
         data = {k: freeze(v) for k, v in left.items() if isinstance(v, dict)}

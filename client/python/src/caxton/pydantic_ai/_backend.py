@@ -28,7 +28,7 @@ from pydantic_ai.durable_exec import (
 
 from caxton._agent_owner import missing_call
 from caxton._agent_parts import joined, split
-from caxton._engine.effect_call import EffectCall, WatchedCall
+from caxton._engine.effect_call import EffectCall, WatchedCall, note_key
 from caxton._engine.operations import call_local
 from caxton._protocol import pb
 from caxton.charge import Charge
@@ -168,6 +168,8 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
 
         async def call_once(call: EffectCall) -> object:
             call.__class__ = WatchedCall
+            if is_tool and hold_for is not None:
+                note_key(operation.scope)
             token = _call.set(call)
             try:
                 with usage.counting():
@@ -201,7 +203,12 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
 def _is_timeout(payload: object) -> bool:
     if not isinstance(payload, dict) or payload.get("kind") != "model_retry":
         return False
-    return bool(re.fullmatch(r"Timed out after \S+ seconds\.", payload["message"]))
+    return reports_timeout(payload["message"])
+
+
+def reports_timeout(message: object) -> bool:
+    """The framework has no exception type for a tool's timeout."""
+    return bool(re.fullmatch(r"Timed out after \S+ seconds\.", str(message)))
 
 
 def _failed_tools(run: Run) -> set[str | None]:

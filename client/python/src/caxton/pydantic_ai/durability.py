@@ -11,18 +11,21 @@ from pydantic_ai import (
     AgentRunResult,
     DeferredToolRequests,
     DeferredToolResults,
+    ModelRetry,
     RunContext,
     ToolCallPart,
+    ToolDefinition,
     ToolDenied,
     UsageLimitExceeded,
 )
 from pydantic_ai.agent import EventStreamHandler
-from pydantic_ai.capabilities import WrapRunHandler
+from pydantic_ai.capabilities import WrapRunHandler, WrapToolExecuteHandler
 from pydantic_ai.durable_exec import (
     BaseDurabilityCapability,
     DurabilityEngineSpec,
     conversation_id_from_run_id,
 )
+from pydantic_ai.exceptions import ToolRetryError
 from pydantic_ai.models import Model
 from pydantic_core import to_json
 
@@ -30,12 +33,19 @@ from caxton import _codec
 from caxton._agent_owner import _handler, delaying_submitter, join_submitter
 from caxton._approval_text import permits_for, shortened
 from caxton._engine.thread_hooks import starter
+from caxton._engine.timed_tools import TimedTool
 from caxton._failures.causes import extended
 from caxton._log import log
 from caxton.charge import Charge
 from caxton.errors import FinalFailure, HandlerExit, PayloadError
 from caxton.pydantic_ai import _keys
-from caxton.pydantic_ai._backend import METADATA_KEY, EffectBackend, Options, checked
+from caxton.pydantic_ai._backend import (
+    METADATA_KEY,
+    EffectBackend,
+    Options,
+    checked,
+    reports_timeout,
+)
 from caxton.pydantic_ai._codec import AliasCodec
 from caxton.pydantic_ai._events import SignalWaiter
 from caxton.pydantic_ai._metering import Charges, Metering, Units
@@ -119,6 +129,30 @@ class CaxtonDurability(BaseDurabilityCapability[Any]):
                 return await super().wrap_run(ctx, handler=handler)
             finally:
                 _keys.agent_run.reset(token)
+
+    async def wrap_tool_execute(
+        self,
+        ctx: RunContext[Any],
+        *,
+        call: ToolCallPart,
+        tool_def: ToolDefinition,
+        args: dict[str, Any],
+        handler: WrapToolExecuteHandler,
+    ) -> Any:
+        execute = super().wrap_tool_execute(
+            ctx, call=call, tool_def=tool_def, args=args, handler=handler
+        )
+        if (tool_def.metadata or {}).get(METADATA_KEY) is not False or not (run := current_run()):
+            return await execute
+        place = _keys.agent_run.get().prefix, ctx.run_step, call.tool_name, call.tool_call_id
+        with (tool := TimedTool(run._live, "/".join(map(str, place)))).running():
+            try:
+                return await execute
+            except (ModelRetry, ToolRetryError) as error:
+                is_plain = isinstance(error, ModelRetry)
+                if reports_timeout(error if is_plain else error.tool_retry.content):
+                    tool.check_timeout()
+                raise
 
     async def on_run_error(
         self, ctx: RunContext[Any], *, error: BaseException

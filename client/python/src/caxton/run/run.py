@@ -357,9 +357,9 @@ class Run(RunContext):
         self, key: str, function: Callable[..., Any], args: tuple[Any, ...], options: EffectOptions
     ) -> tuple[Operation, Work]:
         body = tries_for(function, args, options, EffectOptions)
-        operation = self._begin(key, pb.ENTRY_KIND_EFFECT, function, *args)
         if not hasattr(function, "_of_adapter"):
-            self._note_key()
+            self._note_key(key)
+        operation = self._begin(key, pb.ENTRY_KIND_EFFECT, function, *args)
         effect = Effect(
             self._live,
             operation,
@@ -436,15 +436,18 @@ class Run(RunContext):
         deadlock = find_deadlock(self._grant, task, wait)
         if deadlock and wait:
             raise deadlock
+        self._note_key(key)
         item = pb.RunItem(child=pb.StartChild(task=task, detached=detached))
         child = self._remote(key, pb.ENTRY_KIND_CHILD, item, outcome)
         child._deadlock = deadlock
-        self._note_key()
         return child
 
-    def _note_key(self) -> None:
-        call = owning_call(self._live.history)
-        note_key(call.inner if call else self._live.scope())
+    def _note_key(self, key: str) -> None:
+        live, call = self._live, owning_call(self._live.history)
+        is_new = (
+            live.key_space().prefix + escape(f"{self._prefix}{key}") not in live.history.entries
+        )
+        note_key(call.inner if call else live.scope(), is_new)
 
     def _remote(self, key: str, kind: int, item: Message, read: Reader[T]) -> Pending[T]:
         live, operation = self._live, self._begin(key, kind, item)
