@@ -49,14 +49,45 @@ class TestModeTest {
   }
 
   private static String advance(NodeServer node) throws Exception {
+    return call(node, "v1/cluster/advance-clock", "{\"millis\": 2592000000}");
+  }
+
+  private static String call(NodeServer node, String path, String body) throws Exception {
     try (HttpClient http = HttpClient.newHttpClient()) {
       HttpRequest request =
-          HttpRequest.newBuilder(
-                  URI.create("http://" + node.adminAddress() + "/v1/cluster/advance-clock"))
+          HttpRequest.newBuilder(URI.create("http://" + node.adminAddress() + "/" + path))
               .header("Content-Type", "application/json")
-              .POST(HttpRequest.BodyPublishers.ofString("{\"millis\": 2592000000}"))
+              .method(body.isEmpty() ? "GET" : "POST", HttpRequest.BodyPublishers.ofString(body))
               .build();
       return http.send(request, BodyHandlers.ofString()).body();
+    }
+  }
+
+  private static double commands(NodeServer node) throws Exception {
+    String metric = "caxton_commands_proposed_total ";
+    return call(node, "metrics", "")
+        .lines()
+        .filter(line -> line.startsWith(metric))
+        .mapToDouble(line -> Double.parseDouble(line.substring(metric.length())))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  @Test
+  void shouldNotSendACommandToEveryIdleFleetForEachTimer() throws Exception {
+    int fleets = 60;
+    try (NodeServer node = NodeServer.start(config(true))) {
+      for (int i = 1; i <= fleets; i++) {
+        String submit =
+            """
+            {"fleet": "test-%d", "tasks": [{"queue": "q", "delay_millis": %d}]}\
+            """
+                .formatted(i, i * 3_600_000);
+        assertThat(call(node, "v1/tasks/submit", submit)).doesNotContain("reason");
+      }
+      double before = commands(node);
+      assertThat(advance(node)).contains("wall_millis");
+      assertThat(commands(node) - before).isBetween(1.0 * fleets, 10.0 * fleets);
     }
   }
 

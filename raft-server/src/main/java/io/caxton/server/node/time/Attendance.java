@@ -113,7 +113,10 @@ final class Attendance {
               Renewal.newBuilder().setAgentId(agent.getId()).setEpoch(agent.getEpoch()));
         }
       }
-      commands.add(Command.newBuilder().setRenewAgents(renew).build());
+      // A test suite leaves hundreds of idle fleets, and this runs for every timer.
+      if (renew.getRenewalsCount() > 0) {
+        commands.add(Command.newBuilder().setRenewAgents(renew).build());
+      }
       state.queues(fleet).values().stream()
           .filter(Attendance::hasDefaultRetention)
           .map(queue -> keepEnded(fleet, queue))
@@ -132,6 +135,7 @@ final class Attendance {
   List<Command> extendGrants(int leaseMillis) {
     State state = engine.views().newest();
     return state.fleets().stream()
+        .filter(fleet -> hasRunningTasks(state, fleet))
         .flatMap(
             fleet ->
                 state
@@ -139,6 +143,10 @@ final class Attendance {
                     .scan(IndexKey.of(TaskKeys.GRANTED).build())
                     .map(task -> extend(fleet, task, leaseMillis)))
         .toList();
+  }
+
+  private static boolean hasRunningTasks(State state, String fleet) {
+    return state.agents(fleet).keySet().stream().anyMatch(id -> state.runningTasks(fleet, id) > 0);
   }
 
   private static Command extend(String fleet, Task task, int leaseMillis) {
