@@ -137,7 +137,9 @@ async def test_a_race_of_threads_keeps_its_payee(app, loser):
     assert paid == ["ann"]
 
 
-@pytest.mark.parametrize("seed", range(16))
+@pytest.mark.parametrize(
+    "seed", [*range(10), *(pytest.param(n, marks=pytest.mark.long) for n in range(10, 16))]
+)
 async def test_generated_races_pay_one_winner(app, seed):
     """Each pass finds other branches stuck, before or between their steps."""
     draw, paid, passes = random.Random(seed), [], []

@@ -16,7 +16,6 @@ SEED = 48
     ("framework", "count"),
     [
         ("langgraph", 1),
-        ("vercel-ai", 1),
         *(pytest.param(each, 200, marks=pytest.mark.long) for each in SUBJECTS),
     ],
 )

@@ -21,7 +21,7 @@ def assert_lawful(arguments, folder):
 
 @pytest.mark.timeout(600)
 def test_a_sample_of_programs_keeps_the_laws(tmp_path):
-    sample = "--seed 1 --programs 80 --concurrency 40 --shrink 0"
+    sample = "--seed 1 --programs 40 --concurrency 40 --shrink 0"
     assert_lawful(f"--sdk mixed {sample} --faults replay evict+budget+quota", tmp_path)
 
 

@@ -143,7 +143,10 @@ def test_each_tool_pays_once_after_an_outage(app, seed):
 
 
 @pytest.mark.parametrize("place", ["hook", "guardrail", "stream", "queue", "sub-agent"])
-@pytest.mark.parametrize("reaction", ["effect", "nested", "agent", "log"])
+@pytest.mark.parametrize(
+    "reaction",
+    ["effect", "log", *(pytest.param(r, marks=pytest.mark.long) for r in ("nested", "agent"))],
+)
 def test_a_resume_keeps_an_outage_that_a_fallback_has_followed(app, place, reaction):
     down, paid, reacted = [True], [], []
     runner, config = CaxtonRunner(model_options={"tries": 1}), RunConfig(tracing_disabled=True)

@@ -52,6 +52,7 @@ class SampleProjectTest {
   }
 
   @Test
+  @Tag("long")
   void shouldPassItsTestsWithTheArtifactsOfThisBuild() throws Exception {
     test("java", Map.of("ReportAgentTest", 1, "SubmitReportTest", 1, "TrialTest", 3));
   }
