@@ -1,15 +1,20 @@
 """A node that runs again gives the saved progress of a task or subgraph only to the same call."""
 
 import itertools
+import time
+import uuid
 from contextlib import suppress
 
 import pytest
+from langchain.tools import ToolRuntime
+from langchain_core.messages import AIMessage, ToolMessage
 from langgraph.func import task
 from langgraph.graph import StateGraph
-from langgraph.types import interrupt
+from langgraph.prebuilt import ToolNode
+from langgraph.types import Command, interrupt
 from test_langgraph_deployments import START, deploy
 from test_langgraph_retries import Provider, retried
-from test_langgraph_serving import State, parallel
+from test_langgraph_serving import State, answer, parallel
 
 from caxton import EffectFailed, RunFailed, current_run
 from caxton.langgraph import serve_graph
@@ -178,3 +183,41 @@ def test_a_retry_keeps_the_place_of_a_call_after_a_finished_step(app):
 
     retried(app, node)
     assert provider.calls == ["draft", "final"]
+
+
+@pytest.mark.parametrize("way", ["effect", "command", "subgraph"])
+def test_tools_keep_their_keys_if_a_model_gives_them_new_ids(app, way):
+    paid, passes = [], []
+
+    def send(order):
+        current_run().sync.effect("pay", lambda call: paid.append(order))
+
+    def refund(order: int, runtime: ToolRuntime):
+        """Pays, and asks about the last two orders."""
+        # The tools reach their subgraphs in another order in each pass.
+        time.sleep(0.05 * (order if len(passes) % 2 else 3 - order))
+        if way == "subgraph":
+            parallel(a=lambda _: send(order)).compile().invoke({"items": [runtime.tool_call_id]})
+        else:
+            send(order)
+        if order > 1:
+            interrupt(f"Close {order}?")
+        message = ToolMessage(str(order), tool_call_id=runtime.tool_call_id)
+        return Command(update={"messages": [message]}) if way == "command" else message
+
+    def node(state):
+        passes.append(ids := {uuid.uuid4().hex: order for order in range(4)})
+        calls = [{"name": "refund", "args": {"order": n}, "id": id} for id, n in ids.items()]
+        request = AIMessage("", tool_calls=calls[:: 1 if len(passes) % 2 else -1])
+        output = ToolNode([refund]).invoke({"messages": [request]})
+        updates = [each.update for each in output] if way == "command" else [output]
+        answers = {m.tool_call_id: int(m.content) for each in updates for m in each["messages"]}
+        return {"items": [answers == ids]}
+
+    served = serve_graph(app, parallel(n=node).compile(), name="g", attempts=1)
+    with app.worker():
+        handle = served.submit_sync(START)
+        for _ in range(2):
+            answer(handle, "yes")
+        assert handle.result_sync(30)["items"] == [True]
+    assert sorted(paid) == [0, 1, 2, 3]

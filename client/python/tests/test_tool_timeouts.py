@@ -123,7 +123,7 @@ def test_a_thread_does_not_pay_after_its_timeout_was_reported(app):
     def pay():
         try:
             told.wait(30)
-            current_run().effect_sync("pay", lambda call: paid.append(1))
+            current_run().sync.effect("pay", lambda call: paid.append(1))
         finally:
             ended.set()
 

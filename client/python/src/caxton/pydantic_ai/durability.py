@@ -149,8 +149,8 @@ class CaxtonDurability(BaseDurabilityCapability[Any]):
             try:
                 return await execute
             except (ModelRetry, ToolRetryError) as error:
-                is_plain = isinstance(error, ModelRetry)
-                if reports_timeout(error if is_plain else error.tool_retry.content):
+                message = error if isinstance(error, ModelRetry) else error.tool_retry.content
+                if reports_timeout(message):
                     tool.check_timeout()
                 raise
 

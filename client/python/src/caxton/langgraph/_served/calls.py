@@ -4,7 +4,6 @@ LangGraph numbers calls in the order in which they start, so concurrent ones cou
 the node runs again. It also forgets finished tools and handled failures.
 """
 
-import asyncio
 import sys
 import threading
 from collections import Counter, defaultdict
@@ -87,13 +86,18 @@ class Calls:
         await self._save(number, batch)
 
     def claim(
-        self, round: int, kind: str, name: str, input: str, nodes: set[str], within: str
+        self,
+        round: int,
+        kind: str,
+        name: str,
+        input: str,
+        caller: int,
+        nodes: set[str],
+        within: str,
     ) -> Slot:
         with self._lock:
             if round != self._round:
                 self._begin(round)
-            own = asyncio.current_task() if asyncio._get_running_loop() else threading.get_ident()
-            caller = self._callers.setdefault(own, len(self._callers))
             if slot := self._match(name, input, nodes, caller):
                 self._free[name].remove(slot)
             # A RetryPolicy runs the calls again, but they keep their keys.
@@ -114,6 +118,9 @@ class Calls:
         free = self._free[name]
         if slot := next((each for each in free if each.input == input), None):
             return slot
+        # Tool calls with one name have equal arguments. A model that is asked again makes new ids.
+        if free and free[0].kind == "tool":
+            return free[0]
         if self._lent.get((name, input), caller) != caller:
             raise FinalFailure(_REORDERED)
         own = [s for s in free if s.caller == caller and not self._lost_its_cause("fallback", s)]
@@ -177,7 +184,6 @@ class Calls:
 
     def _begin(self, round: int) -> None:
         self._round = round
-        self._callers: dict[object, int] = {}
         self._lent: dict[tuple[str, str], int] = {}
         self._next: Counter[str] = Counter()
         self._free: dict[str, list[Slot]] = defaultdict(list)

@@ -36,6 +36,7 @@ from caxton.langgraph._served.sibling_failures import SiblingFailures
 from caxton.langgraph._served.streaming import Streams
 from caxton.langgraph._served.task_order import TaskOrder
 from caxton.langgraph._served.timeline import Timeline
+from caxton.langgraph._served.tool_results import with_call_id
 
 BREAKPOINTS = (
     "a served graph cannot use interrupt_before or interrupt_after. "
@@ -229,7 +230,7 @@ class Execution:
         node, calls = parent.tool(slot, call), parent.owner.calls
         parent.tool_count += 1
         if (key := f"tool/{node.key}/{slot.input}") in calls.notes:
-            return calls.notes[key]
+            return with_call_id(calls.notes[key], slot.input, call["id"])
         with self._running(parent, node):
             if slot.place:
                 await calls.flush()

@@ -7,12 +7,13 @@ checkpoint, which changes with `update_state` and when a failed turn starts agai
 from __future__ import annotations
 
 import asyncio
+import itertools
+import threading
 import time
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Iterator
 from contextlib import suppress
 from contextvars import Context, ContextVar, copy_context
-from itertools import pairwise
 from typing import Any
 from uuid import UUID
 
@@ -40,6 +41,10 @@ class Round(KeySpace):
         super().__init__(prefix)
         self.rounds = number
         self.slots: list[Slot] = []
+        # Numbers the tasks and threads that make calls, for each step or effect around them.
+        self.callers: dict[str, dict[object, int]] = defaultdict(
+            lambda: defaultdict(itertools.count().__next__)
+        )
         self.interrupt_counts: Counter[str] = Counter()
         # The variables at the last interrupt with each value.
         self.variables: dict[str, Variables] = {}
@@ -108,7 +113,7 @@ class Node:
             or any(n.parent and n._in_try and n.first_round < n.parent._round.rounds for n in nodes)
             or any(
                 each.parent is caller and begun <= each.begun <= ended
-                for (caller, begun, _), (*_, ended) in pairwise(self._tool_tries)
+                for (caller, begun, _), (*_, ended) in itertools.pairwise(self._tool_tries)
                 for each in (branch.lineage() if branch else ())
             )
         )
@@ -123,7 +128,11 @@ class Node:
     def claim(self, kind: str, name: object, input: Any, nodes: set[str], within: str) -> Slot:
         round = self.owner.round().rounds - self.owner.first_round + 1
         name = fingerprint(self.key, kind, [name, within] if within else name)[:16]
-        slot = self.owner.calls.claim(round, kind, name, fingerprint(input)[:16], nodes, within)
+        own = asyncio.current_task() if asyncio._get_running_loop() else threading.get_ident()
+        # The threads of parallel tools arrive in any order, so they must not shift the numbers.
+        caller = 0 if kind == "tool" else self._round.callers[within][own]
+        input = fingerprint(input)[:16]
+        slot = self.owner.calls.claim(round, kind, name, input, caller, nodes, within)
         self._round.slots.append(slot)
         if self._is_in_middleware():
             self._middleware_calls.add(slot)

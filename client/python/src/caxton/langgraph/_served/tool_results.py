@@ -1,0 +1,27 @@
+"""Fits the saved result of a tool to a call that a model has made again with a new id."""
+
+from dataclasses import replace
+from typing import Any
+
+from langchain_core.messages import ToolMessage
+from langgraph.types import Command
+
+from caxton.langgraph._served.identity import fingerprint
+
+
+def with_call_id(result: Any, old_digest: str, new: str) -> Any:
+    def fit(value: Any) -> Any:
+        if isinstance(value, ToolMessage) and is_old(value.tool_call_id):
+            return value.model_copy(update={"tool_call_id": new})
+        if isinstance(value, Command):
+            return replace(value, update=fit(value.update))
+        if type(value) is dict:
+            return {
+                k: new if k == "tool_call_id" and is_old(v) else fit(v) for k, v in value.items()
+            }
+        return type(value)(map(fit, value)) if type(value) in (list, tuple) else value
+
+    def is_old(id: object) -> bool:
+        return fingerprint(id).startswith(old_digest)
+
+    return result if is_old(new) else fit(result)
