@@ -1,5 +1,6 @@
 """A node that runs again gives the saved progress of a task or subgraph only to the same call."""
 
+import asyncio
 import itertools
 import time
 import uuid
@@ -8,6 +9,7 @@ from contextlib import suppress
 import pytest
 from langchain.tools import ToolRuntime
 from langchain_core.messages import AIMessage, ToolMessage
+from langchain_core.tools import tool
 from langgraph.func import task
 from langgraph.graph import StateGraph
 from langgraph.prebuilt import ToolNode
@@ -17,7 +19,10 @@ from test_langgraph_retries import Provider, retried
 from test_langgraph_serving import State, answer, parallel
 
 from caxton import EffectFailed, RunFailed, current_run
+from caxton.errors import InvalidSignal
 from caxton.langgraph import serve_graph
+from caxton.langgraph._served.identity import fingerprint
+from caxton.langgraph._served.tool_results import with_call_id
 
 WAYS = ["task", "equal subgraphs", "different subgraphs"]
 
@@ -221,3 +226,113 @@ def test_tools_keep_their_keys_if_a_model_gives_them_new_ids(app, way):
             answer(handle, "yes")
         assert handle.result_sync(30)["items"] == [True]
     assert sorted(paid) == [0, 1, 2, 3]
+
+
+@pytest.mark.long
+def test_a_call_after_an_invalid_signal_pays_once(app):
+    provider, clock = Provider(), itertools.count()
+
+    @task
+    async def refund(now):
+        await provider("refund")
+
+    async def node(state):
+        try:
+            await current_run().signal("amount", returns=int)
+        except InvalidSignal:
+            await refund(next(clock))
+        interrupt("Close?")
+
+    served = serve_graph(app, parallel(n=node).compile(), name="g", attempts=1)
+    with app.worker():
+        (handle := served.submit_sync(START)).signal_sync("amount", "not a number")
+        question = handle.question_sync(timeout=30)
+    with app.worker():
+        handle.answer_sync(question.key, "yes")
+        handle.result_sync(30)
+    assert provider.calls == ["refund"]
+
+
+@pytest.mark.long
+def test_a_call_in_finally_pays_once(app):
+    provider, clock = Provider("card"), itertools.count()
+
+    @task
+    async def fee(now):
+        await provider("fee")
+
+    async def node(state):
+        try:
+            await provider("card")
+        finally:
+            await fee(next(clock))
+
+    resumed(app, node, "card")
+    assert provider.calls == ["fee", "card"]
+
+
+@pytest.mark.long
+def test_a_fork_with_a_sibling_does_not_swap_results(app):
+    plans, forked = [["a", "b"], ["c", "a"]], []
+
+    @task
+    async def work(item):
+        return item.upper()
+
+    async def node(state):
+        await asyncio.sleep(1.5 if forked else 0)
+        items = [await work(each) for each in plans.pop(0)]
+        await current_run().effect("ship", lambda call: None)
+        return {"items": items}
+
+    async def sibling(state):
+        await asyncio.sleep(0 if forked else 1.5)
+
+    served = serve_graph(app, parallel(n=node, s=sibling).compile(), name="g", attempts=1)
+    with app.worker():
+        (handle := served.submit_sync(START)).result_sync(30)
+        key = next(each.key for each in handle.history_sync() if each.key.endswith("/ship"))
+        forked.append(True)
+        with pytest.raises(RunFailed, match="in another order"):
+            handle.fork_sync(key).result_sync(30)
+
+
+@pytest.mark.long
+def test_a_middleware_may_fall_back_to_another_subgraph(app):
+    provider = Provider("card")
+
+    def paying(name):
+        async def pay(state):
+            await provider(name)
+
+        graph = parallel(**{name: pay}).compile()
+
+        @tool(name)
+        async def run() -> str:
+            """Pays."""
+            await graph.ainvoke(START)
+            return name
+
+        return run
+
+    card, wallet = paying("card"), paying("wallet")
+
+    async def fall_back(request, handler):
+        try:
+            return await handler(request)
+        except EffectFailed:
+            return await handler(request.override(tool=wallet))
+
+    async def node(state):
+        request = AIMessage("", tool_calls=[{"name": "card", "args": {}, "id": "1"}])
+        tools = ToolNode([card], awrap_tool_call=fall_back, handle_tool_errors=False)
+        await tools.ainvoke({"messages": [request]})
+
+    retried(app, node, None)
+    assert provider.calls == ["wallet"]
+
+
+def test_a_saved_handoff_keeps_the_id_of_its_own_request():
+    request = AIMessage("", tool_calls=[{"name": "transfer", "args": {}, "id": "old"}])
+    handoff = Command(update={"messages": [request, ToolMessage("", tool_call_id="old")]})
+    assert with_call_id(handoff, fingerprint("old")[:16], "new") == handoff

@@ -15,6 +15,7 @@ from caxton._engine.history import History
 from caxton._log import describe
 from caxton._runtime import Job, start_io
 from caxton.errors import FinalFailure, OperationFailed
+from caxton.langgraph._served.except_clauses import is_handling
 
 Notes = dict[str, Any]
 _REORDERED = (
@@ -48,6 +49,8 @@ class Calls:
         history: History,
     ) -> None:
         self._history = history
+        # The run is a fork, and calls of this node may have finished in its original.
+        self.inherits_results = False
         self.notes = {
             key: value for number in sorted(saved) for key, value in saved[number].items()
         }
@@ -107,11 +110,17 @@ class Calls:
                 self.note(f"call/{name}/{place}", list(slot))
                 if nodes:
                     self.note(f"nodes/{name}/{place}", sorted(nodes))
-                if isinstance(handled := sys.exception(), OperationFailed):
-                    self.note(f"fallback/{kind}/{slot.number}", handled.key)
+                if cause := self._handled_failure():
+                    self.note(f"fallback/{kind}/{slot.number}", cause)
             self.unclaimed.discard(f"call/{name}/{slot.place}")
             self.keep_failures()
             return slot
+
+    def _handled_failure(self) -> str:
+        error = sys.exception()
+        if isinstance(error, OperationFailed) and error.key in self._history.failures:
+            return error.key if is_handling(error) else ""
+        return ""
 
     def _match(self, name: str, input: str, nodes: set[str], caller: int) -> Slot | None:
         """Prefers the recorded call with the same input. An input may also contain the time."""
@@ -132,7 +141,7 @@ class Calls:
             if self._shares_a_node(slot, nodes):
                 self._lent[name, slot.input] = -1 if self._has_progress(slot) else caller
                 return slot
-        if own and self._round == 1:
+        if self._round == 1 and not self._retried.issuperset(own):
             raise FinalFailure(_REORDERED)
         return None
 
@@ -145,6 +154,7 @@ class Calls:
         """It has none in a retry, or after a fork has left its original."""
         return self._round == 1 and (
             f"call/{slot.name}/{slot.place}" in self.unclaimed
+            or self.inherits_results
             or all(entry.reused for entry in list(self._history.entries.values()))
         )
 

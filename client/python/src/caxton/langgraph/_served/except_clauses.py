@@ -50,6 +50,13 @@ def is_cleaning_up() -> bool:
     return False
 
 
+def is_handling(error: BaseException) -> bool:
+    """Whether the function that the error has reached is in an `except` clause."""
+    frame = error.__traceback__ and error.__traceback__.tb_frame
+    around = _statements_around(frame.f_code, frame.f_lineno) if frame else ()
+    return any(isinstance(each, ast.ExceptHandler) for each in around)
+
+
 def _package(frame: FrameType) -> str:
     return str(frame.f_globals.get("__name__")).partition(".")[0]
 

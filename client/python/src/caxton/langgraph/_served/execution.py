@@ -179,6 +179,7 @@ class Execution:
         parent = current_node.get()
         node = parent.child(task, self._marks.thread)
         node.calls = self._marks.calls(node, task)
+        node.calls.inherits_results = self._timeline.has_inherited_calls(node)
         node.tasks = TaskOrder(node.calls)
         with self._running(parent, node):
             try:

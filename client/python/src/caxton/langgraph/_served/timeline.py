@@ -65,6 +65,14 @@ class Timeline:
         is_repeat = place and (place["task_id"] != node.task_id or "is_repeat" in place)
         return node.task_id if is_repeat else ""
 
+    def has_inherited_calls(self, node: Node) -> bool:
+        """Goes by name, so it also counts the node's other visits."""
+        name = _readable(node.path[-1])[-32:]
+        return self._marks.is_fork and any(
+            f"{name}/" in key.removeprefix("node/") and place["thread_id"] != self._marks.thread
+            for key, place in list(self.places.items())
+        )
+
     async def inherited(self, node: Node, task: hooks.Task) -> list[tuple[str, Any]]:
         """Returns the writes of a node that had finished before a fork."""
         place = self.places.get(_key(node))
@@ -99,6 +107,10 @@ def _without_echoes(written: Any, given: Any, current: Any) -> Any:
     return [each for each in written if not each.id or each.id in new or each.id not in old]
 
 
+def _readable(name: str) -> str:
+    return re.sub(r"[^A-Za-z0-9._/-]", "_", name)
+
+
 def _key(node: Node) -> str:
-    name = re.sub(r"[^A-Za-z0-9._/-]", "_", "/".join(node.path))[-64:]
+    name = _readable("/".join(node.path))[-64:]
     return f"node/{name}.{node.step}-{node.key[:12]}"

@@ -3,16 +3,21 @@
 from dataclasses import replace
 from typing import Any
 
-from langchain_core.messages import ToolMessage
+from langchain_core.messages import AIMessage, ToolMessage
 from langgraph.types import Command
 
 from caxton.langgraph._served.identity import fingerprint
 
 
 def with_call_id(result: Any, old_digest: str, new: str) -> Any:
+    requests = []
+
     def fit(value: Any) -> Any:
         if isinstance(value, ToolMessage) and is_old(value.tool_call_id):
             return value.model_copy(update={"tool_call_id": new})
+        # A handoff also returns the message that made the call.
+        if isinstance(value, AIMessage) and any(is_old(each["id"]) for each in value.tool_calls):
+            requests.append(value)
         if isinstance(value, Command):
             return replace(value, update=fit(value.update))
         if type(value) is dict:
@@ -24,4 +29,5 @@ def with_call_id(result: Any, old_digest: str, new: str) -> Any:
     def is_old(id: object) -> bool:
         return fingerprint(id).startswith(old_digest)
 
-    return result if is_old(new) else fit(result)
+    fitted = result if is_old(new) else fit(result)
+    return result if requests else fitted
