@@ -276,3 +276,46 @@ def test_an_operator_decides_whether_a_held_tool_runs_again(app, retries):
         handle.answer_sync(question.key, "repeat" if retries else "failed")
         handle.result_sync(30)
     assert len(paid) == retries
+
+
+def test_a_resume_repeats_a_failed_tool_if_the_attempt_ended_before_the_next_model_call(app):
+    down, paid, passes = [True], [], []
+
+    class Hooks(RunHooks):
+        async def on_tool_end(self, *_):
+            passes[-1].set()
+            await asyncio.sleep(30 if down else 0)
+
+    def pay():
+        if down:
+            raise ConnectionRefusedError
+        paid.append(1)
+
+    async def ask():
+        turns = [[function_call("pay", {}, call_id="1")], [assistant_message("ok")]]
+        model = ScriptedModel(turns if down else turns[1:])
+        clerk = Agent("clerk", model=model, tools=[function_tool(pay)])
+        config = RunConfig(tracing_disabled=True)
+        await CaxtonRunner().run(clerk, "go", hooks=Hooks(), run_config=config)
+
+    async def other(run):
+        await passes[-1].wait()
+        await run.effect("unrelated", lambda call: None)
+        await run.effect("doubtful", doubtful, tries=1)
+
+    async def doubtful(call):
+        if down:
+            raise EffectUnknown("no response")
+
+    @app.task(attempts=1)
+    async def job(run):
+        passes.append(asyncio.Event())
+        await asyncio.gather(other(run), ask())
+
+    with app.worker():
+        with pytest.raises(RunFailed):
+            (handle := job.submit_sync()).result_sync(30)
+        down.clear()
+        handle.resume_sync()
+        handle.result_sync(30)
+    assert paid == [1]

@@ -75,6 +75,7 @@ class Invocation:
         # For each failed tool, the model call that has yet to respond, or "" if none has begun.
         self.unread: dict[str, str] = {}
         self.agent_streams: tuple[Witness, ...] = ()
+        self.running_agents: dict[int, Witness] = {}
         # The effects that record changes to the handler's data, and the calls around them.
         self.tool_keys: set[str] = set()
         # Set by a framework that resumes in the middle of the handler, to separate its parts.

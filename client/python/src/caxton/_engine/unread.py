@@ -20,4 +20,7 @@ def all_unread(live: Invocation) -> list[tuple[str, str]]:
     for entry in [*live.history.entries.values()]:
         if entry.state == pb.EFFECT_STATE_FAILED and b'"unread"' in entry.result:
             recorded.update(read(entry.result, entry.failure).unread)
-    return [*reversed((recorded | live.unread).items())]
+    # The attempt may have ended anywhere between a tool's failure and the next model call.
+    agents = [*live.running_agents.values(), *live.agent_streams]
+    waiting = {key: "" for each in agents if each.has_failures for key in [*each.unanswered]}
+    return [*reversed((recorded | waiting | live.unread).items())]

@@ -1,5 +1,6 @@
 """Tells an agent when code that can see its tools' errors begins an effect or a child."""
 
+from collections.abc import Collection
 from contextvars import ContextVar
 from typing import Protocol
 
@@ -10,6 +11,9 @@ class Witness(Protocol):
 
     @property
     def has_failures(self) -> bool: ...
+
+    @property
+    def unanswered(self) -> Collection[str]: ...
 
     def forget_failures(self) -> None: ...
 

@@ -76,8 +76,14 @@ class State:
 
     @contextmanager
     def entered(self) -> Iterator[None]:
-        with setting(current, self), setting(witnesses, (*self.follows, self)):
-            yield
+        live = self.run._live
+        live.running_agents[id(self)] = self
+        try:
+            with setting(current, self), setting(witnesses, (*self.follows, self)):
+                yield
+        finally:
+            if not live.ended.done:
+                del live.running_agents[id(self)]
 
     def note_failure(self, key: str, owner: State) -> None:
         self.unanswered[key] = owner
