@@ -5,6 +5,7 @@ import itertools
 import time
 import uuid
 from contextlib import suppress
+from typing import Annotated
 
 import pytest
 from langchain.tools import ToolRuntime
@@ -12,7 +13,7 @@ from langchain_core.messages import AIMessage, ToolMessage
 from langchain_core.tools import tool
 from langgraph.func import task
 from langgraph.graph import StateGraph
-from langgraph.prebuilt import ToolNode
+from langgraph.prebuilt import InjectedState, ToolNode
 from langgraph.types import Command, interrupt
 from test_langgraph_deployments import START, deploy
 from test_langgraph_retries import Provider, retried
@@ -22,7 +23,7 @@ from caxton import EffectFailed, RunFailed, current_run
 from caxton.errors import InvalidSignal
 from caxton.langgraph import serve_graph
 from caxton.langgraph._served.identity import fingerprint
-from caxton.langgraph._served.tool_results import with_call_id
+from caxton.langgraph._served.tool_calls import with_call_id
 
 WAYS = ["task", "equal subgraphs", "different subgraphs"]
 
@@ -336,3 +337,88 @@ def test_a_saved_handoff_keeps_the_id_of_its_own_request():
     request = AIMessage("", tool_calls=[{"name": "transfer", "args": {}, "id": "old"}])
     handoff = Command(update={"messages": [request, ToolMessage("", tool_call_id="old")]})
     assert with_call_id(handoff, fingerprint("old")[:16], "new") == handoff
+
+
+async def ask_tools(functions, **state):
+    """Runs the tools as a model would ask for them, with new ids each time."""
+    calls = [{"name": f.__name__, "args": {}, "id": uuid.uuid4().hex} for f in functions]
+    request = {"messages": [AIMessage("", tool_calls=calls)], **state}
+    results = (await ToolNode(functions).ainvoke(request))["messages"]
+    assert [each.tool_call_id for each in results] == [each["id"] for each in calls]
+    return results[0].content
+
+
+def approved(app, node, questions=1):
+    served = serve_graph(app, parallel(n=node).compile(), name="g", attempts=1)
+    with app.worker():
+        handle = served.submit_sync(START)
+        for _ in range(questions):
+            answer(handle, "yes")
+        return handle.result_sync(30)
+
+
+@pytest.mark.parametrize("way", ["state", "runtime", "subgraph"])
+@pytest.mark.parametrize("later", ["b", "ba"])
+def test_equal_calls_are_told_apart_by_their_state_or_context(app, way, later):
+    provider, passes = Provider(), ["ab", later]
+
+    async def pay(customer):
+        if customer == "b":
+            interrupt("Refund?")
+        await provider(customer)
+        return customer
+
+    async def state(customer: Annotated[str, InjectedState("customer")]):
+        """Pays."""
+        return await pay(customer)
+
+    async def runtime(runtime: ToolRuntime):
+        """Pays."""
+        return await pay(runtime.state["customer"])
+
+    async def inner(_, runtime):
+        return {"items": [await pay(runtime.context["customer"])]}
+
+    async def refund(customer):
+        if way != "subgraph":
+            return await ask_tools([state if way == "state" else runtime], customer=customer)
+        graph = parallel(inner=inner).compile()
+        return (await graph.ainvoke(START, context={"customer": customer}))["items"][0]
+
+    async def node(_):
+        return {"items": [await refund(each) for each in passes.pop(0)]}
+
+    assert (approved(app, node)["items"], provider.calls) == ([*later], ["a", "b"])
+
+
+@pytest.mark.parametrize("change", ["another state", "that id"])
+def test_a_tool_that_cannot_be_matched_fails_its_run(app, change):
+    provider, clock = Provider(), itertools.count()
+
+    async def refund(runtime: ToolRuntime):
+        """Pays."""
+        await provider(f"pay-{runtime.tool_call_id}" if change == "that id" else "pay")
+        interrupt("Close?")
+
+    async def node(_):
+        await ask_tools([refund], now=change == "that id" or next(clock))
+
+    with pytest.raises(RunFailed, match=change):
+        approved(app, node)
+    assert len(provider.calls) == 1
+
+
+def test_a_result_gets_the_new_id_whichever_pass_has_saved_it(app):
+    async def look():
+        """Reads."""
+
+    async def confirm():
+        """Asks."""
+        interrupt("Go on?")
+
+    async def node(_):
+        for _ in range(2):
+            await ask_tools([look, confirm])
+        return {"items": ["done"]}
+
+    assert approved(app, node, 2)["items"] == ["done"]

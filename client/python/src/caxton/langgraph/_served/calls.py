@@ -8,6 +8,7 @@ import sys
 import threading
 from collections import Counter, defaultdict
 from collections.abc import Awaitable, Callable
+from operator import attrgetter
 from typing import Any, NamedTuple
 
 from caxton import _failures
@@ -23,6 +24,10 @@ _REORDERED = (
     "fixed order with inputs from steps, give each its own node with Send, or put changed ones "
     "behind run.version"
 )
+NEW_ID = (
+    "a node ran again, and its model gave a tool call a new id. The tool has {}, so it could "
+    "repeat a call or take the result of another. Call the model in its own node or in a @task"
+)
 
 
 class Slot(NamedTuple):
@@ -36,6 +41,8 @@ class Slot(NamedTuple):
     caller: int
     # The step or effect that made the call. Once that has finished, the call is never made again.
     within: str = ""
+    # A digest of what the call gets besides its input, which tells equal calls apart.
+    context: str = ""
 
     def position(self) -> object:
         return [self.within, self.place] if self.within else self.place
@@ -51,6 +58,7 @@ class Calls:
         self._history = history
         # The run is a fork, and calls of this node may have finished in its original.
         self.inherits_results = False
+        self.has_new_ids = False
         self.notes = {
             key: value for number in sorted(saved) for key, value in saved[number].items()
         }
@@ -88,25 +96,18 @@ class Calls:
             await before.wait()
         await self._save(number, batch)
 
-    def claim(
-        self,
-        round: int,
-        kind: str,
-        name: str,
-        input: str,
-        caller: int,
-        nodes: set[str],
-        within: str,
-    ) -> Slot:
+    def claim(self, round: int, call: Slot, nodes: set[str]) -> Slot:
+        """Gives the call its place and number."""
         with self._lock:
             if round != self._round:
                 self._begin(round)
-            if slot := self._match(name, input, nodes, caller):
+            kind, name = call.kind, call.name
+            if slot := self._match(call, nodes):
                 self._free[name].remove(slot)
             # A RetryPolicy runs the calls again, but they keep their keys.
             if not slot or round > 1 or slot in self._retried:
                 place = slot.place if slot else self._next[name]
-                self._add(slot := Slot(kind, name, place, self._next[kind], input, caller, within))
+                self._add(slot := call._replace(place=place, number=self._next[kind]))
                 self.note(f"call/{name}/{place}", list(slot))
                 if nodes:
                     self.note(f"nodes/{name}/{place}", sorted(nodes))
@@ -122,14 +123,15 @@ class Calls:
             return error.key if is_handling(error) else ""
         return ""
 
-    def _match(self, name: str, input: str, nodes: set[str], caller: int) -> Slot | None:
+    def _match(self, call: Slot, nodes: set[str]) -> Slot | None:
         """Prefers the recorded call with the same input. An input may also contain the time."""
+        name, input, caller = call.name, call.input, call.caller
         free = self._free[name]
-        if slot := next((each for each in free if each.input == input), None):
-            return slot
-        # Tool calls with one name have equal arguments. A model that is asked again makes new ids.
-        if free and free[0].kind == "tool":
-            return free[0]
+        for fields in (attrgetter("input", "context"), attrgetter("input")):
+            if slot := next((each for each in free if fields(each) == fields(call)), None):
+                return slot
+        if free and call.kind == "tool":
+            return self._match_new_id(call, free)
         if self._lent.get((name, input), caller) != caller:
             raise FinalFailure(_REORDERED)
         own = [s for s in free if s.caller == caller and not self._lost_its_cause("fallback", s)]
@@ -144,6 +146,13 @@ class Calls:
         if self._round == 1 and not self._retried.issuperset(own):
             raise FinalFailure(_REORDERED)
         return None
+
+    def _match_new_id(self, call: Slot, free: list[Slot]) -> Slot:
+        """Tool calls with one name have equal arguments. A model makes new ids each time."""
+        if not (slot := next((each for each in free if each.context == call.context), None)):
+            raise FinalFailure(NEW_ID.format("another state or context"))
+        self.has_new_ids = True
+        return slot
 
     def _lost_its_cause(self, relation: str, slot: Slot) -> bool:
         """Whether a resume has removed the failure that preceded the call."""

@@ -36,7 +36,7 @@ from caxton.langgraph._served.sibling_failures import SiblingFailures
 from caxton.langgraph._served.streaming import Streams
 from caxton.langgraph._served.task_order import TaskOrder
 from caxton.langgraph._served.timeline import Timeline
-from caxton.langgraph._served.tool_results import with_call_id
+from caxton.langgraph._served.tool_calls import check_key, with_call_id
 
 BREAKPOINTS = (
     "a served graph cannot use interrupt_before or interrupt_after. "
@@ -118,6 +118,7 @@ class Execution:
     def check(self, operation: Operation) -> None:
         if (node := calling_node()) and node.parent:
             self._restarts.check(node, operation)
+            check_key(self._live.history, node, operation.key)
             keep_handled_failure(
                 self._live, operation.key, self._failures.raised.get(operation.key)
             )
@@ -145,8 +146,8 @@ class Execution:
         unit = self._timeouts.unit(key, node.round().rounds, streams=slot.kind == "graph")
         return key, lifetime.enter_context(unit)
 
-    def start_subgraph(self, nodes: list[str], input: Any) -> int:
-        number = self._claim("graph", None, [nodes, input], nodes).number
+    def start_subgraph(self, nodes: list[str], input: Any, context: Any) -> int:
+        number = self._claim("graph", None, [nodes, input], context, nodes).number
         current_node.get().owner.calls.raise_kept_failure("graph", number)
         return number
 
@@ -161,11 +162,15 @@ class Execution:
         counts = self._marks.counts[place.get("checkpoint_ns", "")] = Counts()
         return counting(declared, counts)
 
-    def _claim(self, kind: str, name: object, input: Any, nodes: Iterable[str] = ()) -> Slot:
+    def _claim(
+        self, kind: str, name: object, input: Any, context: Any = None, nodes: Iterable[str] = ()
+    ) -> Slot:
         self._end_left_over()
         node, within = current_node.get(), self._live.scope().owner
         try:
-            slot = node.claim(kind, name, input, set(nodes) - {START}, within.key if within else "")
+            slot = node.claim(
+                kind, name, input, context, set(nodes) - {START}, within.key if within else ""
+            )
         except FinalFailure as swapped:
             raise self._live.fail(swapped) from None
         # A finished step or tool is skipped with its calls, so a marker must not count those.
@@ -225,13 +230,17 @@ class Execution:
         if slot and (cause := preceding_failure(self._live, _unit_key(caller, slot))):
             calls.note(f"after/{kind}/{number}", cause)
 
-    async def run_tool(self, call: Any, execute: Callable[[], Awaitable[Any]]) -> Any:
+    async def run_tool(
+        self, call: Any, injected: Any, execute: Callable[[], Awaitable[Any]]
+    ) -> Any:
         parent = current_node.get()
-        slot = self._claim("tool", [call["name"], call["args"]], call["id"])
+        slot = self._claim("tool", [call["name"], call["args"]], call["id"], injected)
         node, calls = parent.tool(slot, call), parent.owner.calls
         parent.tool_count += 1
         if (key := f"tool/{node.key}/{slot.input}") in calls.notes:
-            return with_call_id(calls.notes[key], slot.input, call["id"])
+            return with_call_id(
+                calls.notes[key], calls.notes.get(f"id/{key}", slot.input), call["id"]
+            )
         with self._running(parent, node):
             if slot.place:
                 await calls.flush()
@@ -241,6 +250,8 @@ class Execution:
             await self._store_output(node)
             # The result of a sole tool is saved with its node, and may be retried with it.
             if parent.tool_count > 1 or is_blocking():
+                if calls.has_new_ids:
+                    calls.note(f"id/{key}", fingerprint(call["id"])[:16])
                 calls.note(key, result)
             if len(parent.children) > 1:
                 await calls.flush()

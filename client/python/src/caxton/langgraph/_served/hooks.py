@@ -16,6 +16,7 @@ from importlib.metadata import version
 from types import FunctionType
 from typing import Any, Protocol
 
+from langchain_core.messages import BaseMessage
 from langchain_core.runnables import RunnableConfig
 from langgraph.channels import DeltaChannel, EphemeralValue
 from langgraph.checkpoint.base import Checkpoint
@@ -61,9 +62,11 @@ class Task:
 
 class Host(Protocol):
     async def run(self, task: Task) -> Any: ...
-    async def run_tool(self, call: Any, execute: Callable[[], Awaitable[Any]]) -> Any: ...
+    async def run_tool(
+        self, call: Any, injected: Any, execute: Callable[[], Awaitable[Any]]
+    ) -> Any: ...
     def call(self, name: str, input: Any, start: Callable[[int], Any], is_async: bool) -> Any: ...
-    def start_subgraph(self, nodes: list[str], input: Any) -> int: ...
+    def start_subgraph(self, nodes: list[str], input: Any, context: Any) -> int: ...
     async def hold_subgraph(self, number: int, lifetime: ExitStack) -> None: ...
     def reject_removed(self, thread: str, part: str) -> None: ...
     def channels(self, config: RunnableConfig, declared: Any) -> Any: ...
@@ -127,14 +130,38 @@ def _on_thread(hook: Callable[..., Awaitable[Any]]) -> Callable[..., Any]:
 async def _run_tool(
     served: Host, plain: Callable[..., Any], node: Any, call: Any, *args: Any
 ) -> Any:
-    return await served.run_tool(call, lambda: plain(node, call, *args))
+    injected = _injected(node._injected_args.get(call["name"]), args[-1])
+    return await served.run_tool(call, injected, lambda: plain(node, call, *args))
+
+
+def _injected(declared: Any, runtime: Any) -> list[Any]:
+    """Returns the state and context that a tool can read. Messages have the model's new ids."""
+    fields = {*declared.state.values()} if declared else set()
+    has_runtime = bool(declared and declared.runtime)
+    state = (
+        runtime.state if isinstance(runtime.state, dict) else getattr(runtime.state, "__dict__", {})
+    )
+    read = {
+        name: value
+        for name, value in state.items()
+        if (has_runtime or None in fields or name in fields) and not _has_messages(value)
+    }
+    return [each for each in (read, has_runtime and runtime.context) if each]
+
+
+def _has_messages(value: Any) -> bool:
+    return any(
+        isinstance(each, BaseMessage) for each in (value if isinstance(value, list) else [value])
+    )
 
 
 def _start_graph(
     served: Host, plain: Any, loop: Any, input: Any, *, config: Any, **options: Any
 ) -> None:
     if scratchpad := config["configurable"].get(_SCRATCHPAD):
-        number = loop._caxton_number = served.start_subgraph(sorted(options["nodes"]), input)
+        context = getattr(config["configurable"].get(_RUNTIME), "context", None)
+        number = served.start_subgraph(sorted(options["nodes"]), input, context)
+        loop._caxton_number = number
         changes = {_SCRATCHPAD: replace(scratchpad, subgraph_counter=lambda: number)}
         config = {**config, "configurable": config["configurable"] | changes}
     plain(loop, input, config=config, **options)

@@ -69,7 +69,7 @@ class Node:
         self.owner = self
         # The argument of its Send, or its tool call.
         self._subject: Any = None
-        self._purpose = ""
+        self._purpose = self.call_id = ""
         # A retry of the parent is a new round for this node too.
         self.first_round = 1
         # The calls of a tool's middleware, whose nodes outlive the tool's tries.
@@ -125,14 +125,17 @@ class Node:
                 return int(self.first_round + info.node_attempt - 1)
         return 0
 
-    def claim(self, kind: str, name: object, input: Any, nodes: set[str], within: str) -> Slot:
+    def claim(
+        self, kind: str, name: object, input: Any, context: Any, nodes: set[str], within: str
+    ) -> Slot:
         round = self.owner.round().rounds - self.owner.first_round + 1
         name = fingerprint(self.key, kind, [name, within] if within else name)[:16]
         own = asyncio.current_task() if asyncio._get_running_loop() else threading.get_ident()
         # The threads of parallel tools arrive in any order, so they must not shift the numbers.
         caller = 0 if kind == "tool" else self._round.callers[within][own]
-        input = fingerprint(input)[:16]
-        slot = self.owner.calls.claim(round, kind, name, input, caller, nodes, within)
+        input, context = fingerprint(input)[:16], fingerprint(context)[:16] if context else ""
+        call = Slot(kind, name, 0, 0, input, caller, within, context)
+        slot = self.owner.calls.claim(round, call, nodes)
         self._round.slots.append(slot)
         if self._is_in_middleware():
             self._middleware_calls.add(slot)
@@ -178,6 +181,7 @@ class Node:
         node = self._add(fingerprint(slot.name, slot.place), "")
         node.path, node.step, node.is_foreign = self.path, self.step, self.is_foreign
         node.owner, node._subject = self.owner, [call["name"], call["args"]]
+        node.call_id = call["id"] or ""
         # Parallel calls are nodes of one step, or begin in one node before any of them ends.
         step = self.parent and self.parent.key, self.namespace, self.step
         node.requests = self.requests | {step: self.key, (self.key, self.ended_children): node.key}

@@ -1,12 +1,27 @@
-"""Fits the saved result of a tool to a call that a model has made again with a new id."""
+"""Continues the tool calls that a model has made again with new ids."""
 
+import re
 from dataclasses import replace
 from typing import Any
 
 from langchain_core.messages import AIMessage, ToolMessage
 from langgraph.types import Command
 
+from caxton._engine.history import History
+from caxton._engine.keys import escape
+from caxton.errors import FinalFailure
+from caxton.langgraph._served.calls import NEW_ID
 from caxton.langgraph._served.identity import fingerprint
+from caxton.langgraph._served.nodes import Node
+
+
+def check_key(history: History, node: Node, key: str) -> None:
+    """Rejects a new effect whose key differs from a recorded one only by the call's id."""
+    own, id = key.removeprefix(node.prefix), escape(node.call_id)
+    if node.owner.calls.has_new_ids and id and id in own and key not in history.entries:
+        earlier = re.compile(node.prefix + ".+".join(map(re.escape, own.split(id))))
+        if any(map(earlier.fullmatch, [*history.entries])):
+            raise FinalFailure(NEW_ID.format(f"that id in the key '{key}'"))
 
 
 def with_call_id(result: Any, old_digest: str, new: str) -> Any:
