@@ -8,7 +8,6 @@ import sys
 import threading
 from collections import Counter, defaultdict
 from collections.abc import Awaitable, Callable
-from operator import attrgetter
 from typing import Any, NamedTuple
 
 from caxton import _failures
@@ -127,9 +126,15 @@ class Calls:
         """Prefers the recorded call with the same input. An input may also contain the time."""
         name, input, caller = call.name, call.input, call.caller
         free = self._free[name]
-        for fields in (attrgetter("input", "context"), attrgetter("input")):
-            if slot := next((each for each in free if fields(each) == fields(call)), None):
-                return slot
+        equal = [each for each in free if each.input == input]
+        if slot := next((each for each in equal if each.context == call.context), None):
+            return slot
+        if (name, f"{input}/{call.context}") in self._lent:
+            raise FinalFailure(_REORDERED)
+        if equal:
+            if call.kind != "tool" and self._has_progress(equal[0]):
+                self._lent[name, f"{input}/{equal[0].context}"] = caller
+            return equal[0]
         if free and call.kind == "tool":
             return self._match_new_id(call, free)
         if self._lent.get((name, input), caller) != caller:
@@ -149,10 +154,11 @@ class Calls:
 
     def _match_new_id(self, call: Slot, free: list[Slot]) -> Slot:
         """Tool calls with one name have equal arguments. A model makes new ids each time."""
-        if not (slot := next((each for each in free if each.context == call.context), None)):
+        slot = next((each for each in free if each.context == call.context), None)
+        if not slot and (self._round > 1 or any(map(self._has_progress, free))):
             raise FinalFailure(NEW_ID.format("another state or context"))
         self.has_new_ids = True
-        return slot
+        return slot or free[0]
 
     def _lost_its_cause(self, relation: str, slot: Slot) -> bool:
         """Whether a resume has removed the failure that preceded the call."""

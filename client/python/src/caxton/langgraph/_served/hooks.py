@@ -28,6 +28,8 @@ from caxton._runtime import blocking
 
 INTERRUPT, RETURN, ERROR = "__interrupt__", "__return__", "__error__"
 _RUNTIME, _CALL, _SCRATCHPAD = "__pregel_runtime", "__pregel_call", "__pregel_scratchpad"
+# LangGraph computes these anew whenever a graph continues.
+_MANAGED = ("remaining_steps", "is_last_step")
 _TRIGGER, _JOIN, _SENDS = "branch:to:", "join:", "__pregel_tasks"
 
 
@@ -134,7 +136,7 @@ async def _run_tool(
     return await served.run_tool(call, injected, lambda: plain(node, call, *args))
 
 
-def _injected(declared: Any, runtime: Any) -> list[Any]:
+def _injected(declared: Any, runtime: Any) -> dict[str, Any]:
     """Returns the state and context that a tool can read. Messages have the model's new ids."""
     fields = {*declared.state.values()} if declared else set()
     has_runtime = bool(declared and declared.runtime)
@@ -143,16 +145,16 @@ def _injected(declared: Any, runtime: Any) -> list[Any]:
     )
     read = {
         name: value
-        for name, value in state.items()
-        if (has_runtime or None in fields or name in fields) and not _has_messages(value)
+        for name, value in list(state.items())
+        if (has_runtime or None in fields or name in fields)
+        and name not in _MANAGED
+        and not _has_messages(value)
     }
-    return [each for each in (read, has_runtime and runtime.context) if each]
+    return read | {"": runtime.context if has_runtime else None}
 
 
 def _has_messages(value: Any) -> bool:
-    return any(
-        isinstance(each, BaseMessage) for each in (value if isinstance(value, list) else [value])
-    )
+    return isinstance(value[-1] if isinstance(value, list) and value else value, BaseMessage)
 
 
 def _start_graph(

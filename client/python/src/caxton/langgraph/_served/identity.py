@@ -5,8 +5,11 @@ import re
 import time
 from contextlib import suppress
 from dataclasses import is_dataclass
-from datetime import datetime
+from datetime import date, datetime
+from decimal import Decimal
+from enum import Enum
 from typing import Any
+from uuid import UUID
 
 from langchain_core.messages import BaseMessage
 from pydantic import BaseModel
@@ -16,6 +19,7 @@ from caxton.langgraph._records import digest
 
 _TIME = re.compile(r"\d{4}-\d\d-\d\d[T ][\d:.]{7,}\d(Z|[+-]\d\d:\d\d)?|\b\d{10}(\d{3}|\.\d+)?\b")
 _NOW_SECONDS = 5
+_TEXT_MAX, _ITEMS_MAX = 1000, 100
 
 
 def fingerprint(*parts: object) -> str:
@@ -43,6 +47,26 @@ def canonical(value: Any) -> str:
     if hasattr(value, "__next__"):
         return _text(value)
     return json.dumps(to_jsonable_python(value, fallback=_text, bytes_mode="base64"))
+
+
+def outline(value: Any, depth: int = 3) -> str:
+    """Digests the small plain parts of live data, which may be huge, shared or opaque."""
+    kind = type(value)
+    if issubclass(kind, str):
+        return fingerprint(value[:_TEXT_MAX], len(value))[:16]
+    if issubclass(kind, int | float | UUID | Decimal | date | Enum):
+        return fingerprint(str(value))[:16]
+    if issubclass(kind, BaseModel) or is_dataclass(kind):
+        names = getattr(kind, "model_fields", None) or getattr(kind, "__dataclass_fields__", ())
+        value = {name: getattr(value, name, None) for name in names}
+    elif not issubclass(kind, dict | list | tuple):
+        return kind.__name__
+    if not depth or len(value) > _ITEMS_MAX:
+        return kind.__name__
+    if not issubclass(type(value), dict):
+        return fingerprint([outline(each, depth - 1) for each in value])[:16]
+    parts = (outline(key) + outline(each, depth - 1) for key, each in dict(value).items())
+    return fingerprint(sorted(parts))[:16]
 
 
 def without_now(text: str) -> str:

@@ -27,7 +27,7 @@ from caxton._engine.scope import Operation
 from caxton._engine.thread_hooks import starter
 from caxton.langgraph._served.calls import Calls, Slot
 from caxton.langgraph._served.hooks import Task, subgraph_number
-from caxton.langgraph._served.identity import fingerprint
+from caxton.langgraph._served.identity import fingerprint, outline
 from caxton.langgraph._served.loops import Variables
 from caxton.langgraph._served.task_order import TaskOrder
 
@@ -133,7 +133,7 @@ class Node:
         own = asyncio.current_task() if asyncio._get_running_loop() else threading.get_ident()
         # The threads of parallel tools arrive in any order, so they must not shift the numbers.
         caller = 0 if kind == "tool" else self._round.callers[within][own]
-        input, context = fingerprint(input)[:16], fingerprint(context)[:16] if context else ""
+        input, context = fingerprint(input)[:16], "" if context is None else outline(context)
         call = Slot(kind, name, 0, 0, input, caller, within, context)
         slot = self.owner.calls.claim(round, call, nodes)
         self._round.slots.append(slot)

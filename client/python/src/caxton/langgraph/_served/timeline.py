@@ -27,6 +27,12 @@ class Timeline:
             for key, entry in list(self._live.history.entries.items())
             if key.startswith("node/") and entry.result
         }
+        self._inherited_callers = {
+            caller
+            for place in self.places.values()
+            if place["thread_id"] != marks.thread
+            for caller in place.get("callers", ())
+        }
         self.has_gaps = _GAPS in self._live.history.entries
         if self.has_gaps and self._live.history.entries[_GAPS].reused:
             raise FinalFailure(
@@ -41,6 +47,8 @@ class Timeline:
                 return
             place = self._marks.stored({"configurable": task.place()})["configurable"]
             place["task_id"] = task.id
+            if callers := [each.key[:12] for each in node.lineage()[1:]]:
+                place["callers"] = callers
             # Such a node records its calls, so it can run again.
             if node.round().keys and not (node.has_unrecorded_call or node.tool_count):
                 place["replayable"] = True
@@ -66,12 +74,7 @@ class Timeline:
         return node.task_id if is_repeat else ""
 
     def has_inherited_calls(self, node: Node) -> bool:
-        """Goes by name, so it also counts the node's other visits."""
-        name = _readable(node.path[-1])[-32:]
-        return self._marks.is_fork and any(
-            f"{name}/" in key.removeprefix("node/") and place["thread_id"] != self._marks.thread
-            for key, place in list(self.places.items())
-        )
+        return node.key[:12] in self._inherited_callers
 
     async def inherited(self, node: Node, task: hooks.Task) -> list[tuple[str, Any]]:
         """Returns the writes of a node that had finished before a fork."""
@@ -107,10 +110,6 @@ def _without_echoes(written: Any, given: Any, current: Any) -> Any:
     return [each for each in written if not each.id or each.id in new or each.id not in old]
 
 
-def _readable(name: str) -> str:
-    return re.sub(r"[^A-Za-z0-9._/-]", "_", name)
-
-
 def _key(node: Node) -> str:
-    name = _readable("/".join(node.path))[-64:]
+    name = re.sub(r"[^A-Za-z0-9._/-]", "_", "/".join(node.path))[-64:]
     return f"node/{name}.{node.step}-{node.key[:12]}"

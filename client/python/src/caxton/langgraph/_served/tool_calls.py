@@ -7,6 +7,7 @@ from typing import Any
 from langchain_core.messages import AIMessage, ToolMessage
 from langgraph.types import Command
 
+from caxton._engine.divergence import ACTING_KINDS
 from caxton._engine.history import History
 from caxton._engine.keys import escape
 from caxton.errors import FinalFailure
@@ -17,11 +18,13 @@ from caxton.langgraph._served.nodes import Node
 
 def check_key(history: History, node: Node, key: str) -> None:
     """Rejects a new effect whose key differs from a recorded one only by the call's id."""
-    own, id = key.removeprefix(node.prefix), escape(node.call_id)
-    if node.owner.calls.has_new_ids and id and id in own and key not in history.entries:
-        earlier = re.compile(node.prefix + ".+".join(map(re.escape, own.split(id))))
-        if any(map(earlier.fullmatch, [*history.entries])):
-            raise FinalFailure(NEW_ID.format(f"that id in the key '{key}'"))
+    own = key.removeprefix(node.prefix)
+    for tool in () if key in history.entries else node.lineage():
+        if tool.call_id and tool.owner.calls.has_new_ids and (id := escape(tool.call_id)) in own:
+            pattern = re.compile(node.prefix + ".+".join(map(re.escape, own.split(id))))
+            earlier = filter(pattern.fullmatch, history.entries.keys() - node.round().keys)
+            if any(history.entries[each].kind in ACTING_KINDS for each in earlier):
+                raise FinalFailure(NEW_ID.format(f"that id in the key '{key}'"))
 
 
 def with_call_id(result: Any, old_digest: str, new: str) -> Any:
