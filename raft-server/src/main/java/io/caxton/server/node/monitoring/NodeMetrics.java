@@ -110,7 +110,7 @@ public final class NodeMetrics {
     CounterWithCallback.builder()
         .name("caxton_" + name)
         .help(help)
-        .callback(now -> now.call(Math.max(0, value.getAsLong())))
+        .callback(now -> now.call((double) Math.max(0, value.getAsLong())))
         .register(counters);
   }
 
