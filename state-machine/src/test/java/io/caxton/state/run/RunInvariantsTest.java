@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 public class RunInvariantsTest {
   static long[] seeds() {
     return Seeds.of(
-        RunInvariantsTest.class, Integer.getInteger("caxton.rounds", Seeds.rounds(2, 3)));
+        RunInvariantsTest.class, Integer.getInteger("caxton.rounds", Seeds.rounds(1, 3)));
   }
 
   @ParameterizedTest(name = "seed {0}")

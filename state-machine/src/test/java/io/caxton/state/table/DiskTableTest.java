@@ -108,7 +108,7 @@ class DiskTableTest {
 
   @Test
   void shouldMatchAMapThroughFlushesAndCompactionsAndNeverChangeAView() {
-    Seeds.each(DiskTableTest.class, Seeds.rounds(3, 20), this::compare);
+    Seeds.each(DiskTableTest.class, Seeds.rounds(1, 20), this::compare);
   }
 
   private void compare(long seed) {

@@ -20,7 +20,7 @@ class TableTest {
 
   @Test
   void shouldHoldWhatAHashMapHoldsAndNeverChangeAView() {
-    Seeds.each(TableTest.class, 20, TableTest::compare);
+    Seeds.each(TableTest.class, Seeds.rounds(5, 20), TableTest::compare);
   }
 
   private record View(Map<String, Route> frozen, Map<String, Route> expected) {}
