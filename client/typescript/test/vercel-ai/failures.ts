@@ -196,6 +196,22 @@ cases(0, {
     assert.deepEqual([text, paid], ["text:paid", 1]);
   },
 
+  async "a tool that times out after its sub-agent's held payment is repeated"({ call }) {
+    let [tries, paid] = [0, 0];
+    const text = await call(async () => {
+      const pay = action(() => ++paid, { metadata: { caxton: { holdFor: "ops" } } });
+      const delegate = action(
+        async () => {
+          await generate({ ...loop, model: scripted(["pay"]), tools: { pay } });
+          return ++tries === 1 ? never() : "paid";
+        },
+        { metadata: { caxton: { timeout: "2s" } } },
+      );
+      return (await generate({ ...loop, model: scripted(["delegate"]), tools: { delegate } })).text;
+    });
+    assert.deepEqual([text, paid], ["text:paid", 1]);
+  },
+
   async "a person is asked again if the repeat of a keyed call meets an outage"({ submit }) {
     const errors = [httpError(504), httpError(503)];
     const pay = action(
