@@ -28,7 +28,7 @@ from caxton._runtime import blocking
 
 INTERRUPT, RETURN, ERROR = "__interrupt__", "__return__", "__error__"
 _RUNTIME, _CALL, _SCRATCHPAD = "__pregel_runtime", "__pregel_call", "__pregel_scratchpad"
-# LangGraph computes these anew whenever a graph continues.
+# LangGraph recomputes these managed values whenever a graph resumes.
 _MANAGED = ("remaining_steps", "is_last_step")
 _TRIGGER, _JOIN, _SENDS = "branch:to:", "join:", "__pregel_tasks"
 
