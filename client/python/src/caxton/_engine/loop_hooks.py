@@ -152,7 +152,7 @@ def _create_task(loop: Any, plain: Any, coro: Any, **options: Any) -> Any:
     if not (activity := current_activity.get()):
         return plain(coro, **options)
     number = activity.task_count = activity.task_count + 1
-    parent, site = fork(), branch_site.set(call_site())
+    parent, site = fork(getattr(coro, "__qualname__", "")), branch_site.set(call_site())
     try:
         if not loop.get_task_factory():
             kind = NodeTask if parent.branch else NumberedTask

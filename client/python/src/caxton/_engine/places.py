@@ -5,16 +5,17 @@ from __future__ import annotations
 import asyncio
 import threading
 import zlib
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass, field
-from types import FrameType
+from types import FrameType, MappingProxyType
 from typing import NamedTuple
 
 from caxton._engine.branches import Branch
 
 _LIBRARIES = {"asyncio", "concurrent", "anyio", "caxton", "langgraph", "langchain_core"}
+_PATH_MAX = 16
 
 
 @dataclass(eq=False)
@@ -65,6 +66,10 @@ class Place(NamedTuple):
     expiries: int = 0
     # Set only inside a framework's node.
     branch: Branch | None = None
+    # The function and number of each task that leads here from the start of that node.
+    path: tuple[tuple[str, int], ...] = ()
+    # How many tasks this one has started there, by function. Skipped work starts other functions.
+    started: Mapping[str, int] = MappingProxyType({})
 
 
 START = Place()
@@ -75,12 +80,16 @@ def _digest(text: str) -> str:
     return f"{zlib.crc32(text.encode()):08x}"
 
 
-def fork() -> Place:
+def fork(function: str) -> Place:
     """Moves to the place of a new task, and returns that at which its parent continues."""
     here = place.get()
     after, branch = _digest(f"{here.after} {here.tasks}"), here.branch and Branch(here.branch)
-    place.set(Place(after, enclosing=here.enclosing, branch=branch))
-    return here._replace(tasks=here.tasks + 1)
+    path, started = here.path, here.started
+    if branch:
+        number = started.get(function, 0)
+        path, started = (*path, (function, number))[-_PATH_MAX:], {**started, function: number + 1}
+    place.set(Place(after, enclosing=here.enclosing, branch=branch, path=path))
+    return here._replace(tasks=here.tasks + 1, started=started)
 
 
 def fork_thread() -> Place:
@@ -107,12 +116,12 @@ def note_poll(caller: FrameType, awaited: Branch | None) -> None:
 
 @contextmanager
 def in_node() -> Iterator[None]:
-    outer = place.get().branch
-    place.set(place.get()._replace(branch=Branch(outer)))
+    outer = place.get()
+    place.set(outer._replace(branch=Branch(outer.branch), path=(), started=START.started))
     try:
         yield
     finally:
-        place.set(place.get()._replace(branch=outer))
+        place.set(place.get()._replace(branch=outer.branch, path=outer.path, started=outer.started))
 
 
 def count_expiry() -> None:
@@ -139,7 +148,9 @@ def locate(detour: Detour) -> None:
 def reach(key: str) -> tuple[Detour, ...]:
     """Moves past an operation, and returns the deadlines around it."""
     around = _pending(here := place.get())
-    place.set(Place(key, enclosing=around, thread=here.thread, branch=here.branch))
+    place.set(
+        here._replace(after=key, tasks=0, sleeps=0, deadlines=0, enclosing=around, expiries=0)
+    )
     return around
 
 

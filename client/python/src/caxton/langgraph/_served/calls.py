@@ -15,13 +15,14 @@ from caxton._engine.history import History
 from caxton._log import describe
 from caxton._runtime import Job, start_io
 from caxton.errors import FinalFailure, OperationFailed
+from caxton.langgraph._served.captures import Captures
 from caxton.langgraph._served.except_clauses import is_handling
 
 Notes = dict[str, Any]
 _REORDERED = (
     "a node made other calls, or made them in another order, when it ran again. Start them in a "
-    "fixed order with inputs from steps, give each its own node with Send, or put changed ones "
-    "behind run.version"
+    "fixed order with inputs from steps, name each one's item in its input, give each its own "
+    "node with Send, or put changed ones behind run.version"
 )
 NEW_ID = (
     "a node ran again, and its model gave a tool call a new id. The tool has {}, so it could "
@@ -42,6 +43,20 @@ class Slot(NamedTuple):
     within: str = ""
     # A digest of what the call gets besides its input, which tells equal calls apart.
     context: str = ""
+    # A digest of the identifiers that its code has captured.
+    captured: str = ""
+    # Digests of the functions, and of the numbers, of the asyncio tasks that lead to the call.
+    shape: str = ""
+    branch: str = ""
+
+    def likeness(self, other: "Slot") -> tuple[bool, ...]:
+        context, captured = self.context == other.context, self.captured == other.captured
+        branch = self.shape == other.shape and self.branch == other.branch
+        return context and captured, self.input == other.input, context, captured, branch
+
+    def descriptions(self) -> set[tuple[str, ...]]:
+        brief = self.name, "" if self.kind == "tool" else self.input, self.context
+        return {brief, (*brief, self.captured)}
 
     def position(self) -> object:
         return [self.within, self.place] if self.within else self.place
@@ -58,6 +73,7 @@ class Calls:
         # The run is a fork, and calls of this node may have finished in its original.
         self.inherits_results = False
         self.has_new_ids = False
+        self.captures = Captures()
         self.notes = {
             key: value for number in sorted(saved) for key, value in saved[number].items()
         }
@@ -106,7 +122,9 @@ class Calls:
             # A RetryPolicy runs the calls again, but they keep their keys.
             if not slot or round > 1 or slot in self._retried:
                 place = slot.place if slot else self._next[name]
-                self._add(slot := call._replace(place=place, number=self._next[kind]))
+                captured = self._renamed.get((name, call.captured), call.captured)
+                slot = call._replace(place=place, number=self._next[kind], captured=captured)
+                self._add(slot)
                 self.note(f"call/{name}/{place}", list(slot))
                 if nodes:
                     self.note(f"nodes/{name}/{place}", sorted(nodes))
@@ -123,20 +141,35 @@ class Calls:
         return ""
 
     def _match(self, call: Slot, nodes: set[str]) -> Slot | None:
-        """Prefers the recorded call with the same input. An input may also contain the time."""
-        name, input, caller = call.name, call.input, call.caller
-        free = self._free[name]
-        equal = [each for each in free if each.input == input]
-        if slot := next((each for each in equal if each.context == call.context), None):
-            return slot
-        if (name, f"{input}/{call.context}") in self._lent:
+        """Tool calls with one name have equal arguments, and their input is the model's id."""
+        free = self._free[call.name]
+        equal = free if call.kind == "tool" else [s for s in free if s.input == call.input]
+        slot = max(equal, key=call.likeness, default=None)
+        if not (slot and call.kind == "tool" and slot.input == call.input):
+            self._reject_swap(call, slot)
+        if not slot:
+            return self._match_changed_input(call, nodes)
+        if slot.input != call.input:
+            if slot.context != call.context and any(map(self._is_used, free)):
+                raise FinalFailure(NEW_ID.format("another state or context"))
+            self.has_new_ids = True
+        self._renamed.setdefault((call.name, call.captured), slot.captured)
+        return slot
+
+    def _reject_swap(self, call: Slot, slot: Slot | None) -> None:
+        """A call may have a changed context or closure, unless the old one is another call's."""
+        own, recorded = call.descriptions(), slot.descriptions() if slot else set()
+        if not self._changed.isdisjoint(own - recorded):
             raise FinalFailure(_REORDERED)
-        if equal:
-            if call.kind != "tool" and self._has_progress(equal[0]):
-                self._lent[name, f"{input}/{equal[0].context}"] = caller
-            return equal[0]
-        if free and call.kind == "tool":
-            return self._match_new_id(call, free)
+        if slot and own != recorded and self._is_used(slot):
+            shared = self._surroundings[slot.context, slot.captured] > 1
+            if slot.shape == call.shape and slot.branch != call.branch and not shared:
+                raise FinalFailure(_REORDERED)
+            self._changed |= recorded - own
+
+    def _match_changed_input(self, call: Slot, nodes: set[str]) -> Slot | None:
+        """An input may contain the time."""
+        name, input, caller, free = call.name, call.input, call.caller, self._free[call.name]
         if self._lent.get((name, input), caller) != caller:
             raise FinalFailure(_REORDERED)
         own = [s for s in free if s.caller == caller and not self._lost_its_cause("fallback", s)]
@@ -152,13 +185,9 @@ class Calls:
             raise FinalFailure(_REORDERED)
         return None
 
-    def _match_new_id(self, call: Slot, free: list[Slot]) -> Slot:
-        """Tool calls with one name have equal arguments. A model makes new ids each time."""
-        slot = next((each for each in free if each.context == call.context), None)
-        if not slot and (self._round > 1 or any(map(self._has_progress, free))):
-            raise FinalFailure(NEW_ID.format("another state or context"))
-        self.has_new_ids = True
-        return slot or free[0]
+    def _is_used(self, slot: Slot) -> bool:
+        """A retry has no saved progress, but it keeps the keys."""
+        return self._round > 1 or self._has_progress(slot)
 
     def _lost_its_cause(self, relation: str, slot: Slot) -> bool:
         """Whether a resume has removed the failure that preceded the call."""
@@ -209,12 +238,19 @@ class Calls:
 
     def _begin(self, round: int) -> None:
         self._round = round
+        # The recorded inputs that other inputs have replaced, each with the caller that did so.
         self._lent: dict[tuple[str, str], int] = {}
+        # Likewise, the descriptions that other contexts or closures have replaced.
+        self._changed: set[tuple[str, ...]] = set()
+        # Calls that capture the same values are recorded alike, even if those have changed.
+        self._renamed: dict[tuple[str, str], str] = {}
+        self._surroundings: Counter[tuple[str, str]] = Counter()
         self._next: Counter[str] = Counter()
         self._free: dict[str, list[Slot]] = defaultdict(list)
         for slot in sorted(Slot(*v) for key, v in self.notes.items() if key.startswith("call/")):
             self._add(slot)
             self._free[slot.name].append(slot)
+            self._surroundings[slot.context, slot.captured] += 1
 
     def _add(self, slot: Slot) -> None:
         self.slots[slot.kind, slot.number] = slot

@@ -10,7 +10,6 @@ from functools import partial
 from typing import Any
 
 from langchain_core.runnables import RunnableConfig
-from langgraph.constants import START
 from langgraph.errors import GraphBubbleUp, GraphInterrupt
 
 from caxton._engine.branches import Branch
@@ -125,8 +124,8 @@ class Execution:
             node.owner.calls.keep_failures()
             node.owner.calls.start_flush()
 
-    def call(self, name: str, input: Any, start: Callable[[int], Any], is_async: bool) -> Any:
-        slot, lifetime = self._claim("task", name, input), ExitStack()
+    def call(self, call: hooks.Call, start: Callable[[int], Any], is_async: bool) -> Any:
+        slot, lifetime = self._claim(call), ExitStack()
         key, branch = self._begin_unit(slot, lifetime)
         hold = (
             (lambda: run_sync(self._timeouts.hold(key))) if self._timeouts.was_late(key) else None
@@ -146,8 +145,8 @@ class Execution:
         unit = self._timeouts.unit(key, node.round().rounds, streams=slot.kind == "graph")
         return key, lifetime.enter_context(unit)
 
-    def start_subgraph(self, nodes: list[str], input: Any, context: Any) -> int:
-        number = self._claim("graph", None, [nodes, input], context, nodes).number
+    def start_subgraph(self, call: hooks.Call) -> int:
+        number = self._claim(call).number
         current_node.get().owner.calls.raise_kept_failure("graph", number)
         return number
 
@@ -162,15 +161,11 @@ class Execution:
         counts = self._marks.counts[place.get("checkpoint_ns", "")] = Counts()
         return counting(declared, counts)
 
-    def _claim(
-        self, kind: str, name: object, input: Any, context: Any = None, nodes: Iterable[str] = ()
-    ) -> Slot:
+    def _claim(self, call: hooks.Call) -> Slot:
         self._end_left_over()
         node, within = current_node.get(), self._live.scope().owner
         try:
-            slot = node.claim(
-                kind, name, input, context, set(nodes) - {START}, within.key if within else ""
-            )
+            slot = node.claim(call, within.key if within else "")
         except FinalFailure as swapped:
             raise self._live.fail(swapped) from None
         # A finished step or tool is skipped with its calls, so a marker must not count those.
@@ -231,10 +226,10 @@ class Execution:
             calls.note(f"after/{kind}/{number}", cause)
 
     async def run_tool(
-        self, call: Any, injected: Any, execute: Callable[[], Awaitable[Any]]
+        self, call: Any, described: hooks.Call, execute: Callable[[], Awaitable[Any]]
     ) -> Any:
         parent = current_node.get()
-        slot = self._claim("tool", [call["name"], call["args"]], call["id"], injected)
+        slot = self._claim(described)
         node, calls = parent.tool(slot, call), parent.owner.calls
         parent.tool_count += 1
         if (key := f"tool/{node.key}/{slot.input}") in calls.notes:

@@ -14,9 +14,9 @@ from functools import cache, partial
 from importlib import import_module
 from importlib.metadata import version
 from types import FunctionType
-from typing import Any, Protocol
+from typing import Any, NamedTuple, Protocol
 
-from langchain_core.messages import BaseMessage
+from langchain_core.messages import BaseMessage, HumanMessage
 from langchain_core.runnables import RunnableConfig
 from langgraph.channels import DeltaChannel, EphemeralValue
 from langgraph.checkpoint.base import Checkpoint
@@ -30,6 +30,7 @@ INTERRUPT, RETURN, ERROR = "__interrupt__", "__return__", "__error__"
 _RUNTIME, _CALL, _SCRATCHPAD = "__pregel_runtime", "__pregel_call", "__pregel_scratchpad"
 # LangGraph recomputes these managed values whenever a graph resumes.
 _MANAGED = ("remaining_steps", "is_last_step")
+_OWN_SETTINGS = ("__", "checkpoint_", "thread_id", "caxton")
 _TRIGGER, _JOIN, _SENDS = "branch:to:", "join:", "__pregel_tasks"
 
 
@@ -62,13 +63,25 @@ class Task:
         }
 
 
+class Call(NamedTuple):
+    """What tells a node's call of a task, subgraph or tool from its others."""
+
+    kind: str
+    name: object
+    input: Any
+    # Its code, and the other objects from which that can learn what it works on.
+    captured: tuple[Any, ...]
+    context: Any = None
+    nodes: Sequence[str] = ()
+
+
 class Host(Protocol):
     async def run(self, task: Task) -> Any: ...
     async def run_tool(
-        self, call: Any, injected: Any, execute: Callable[[], Awaitable[Any]]
+        self, call: Any, described: Call, execute: Callable[[], Awaitable[Any]]
     ) -> Any: ...
-    def call(self, name: str, input: Any, start: Callable[[int], Any], is_async: bool) -> Any: ...
-    def start_subgraph(self, nodes: list[str], input: Any, context: Any) -> int: ...
+    def call(self, call: Call, start: Callable[[int], Any], is_async: bool) -> Any: ...
+    def start_subgraph(self, call: Call) -> int: ...
     async def hold_subgraph(self, number: int, lifetime: ExitStack) -> None: ...
     def reject_removed(self, thread: str, part: str) -> None: ...
     def channels(self, config: RunnableConfig, declared: Any) -> Any: ...
@@ -132,25 +145,47 @@ def _on_thread(hook: Callable[..., Awaitable[Any]]) -> Callable[..., Any]:
 async def _run_tool(
     served: Host, plain: Callable[..., Any], node: Any, call: Any, *args: Any
 ) -> Any:
-    injected = _injected(node._injected_args.get(call["name"]), args[-1])
-    return await served.run_tool(call, injected, lambda: plain(node, call, *args))
+    name, runtime = call["name"], args[-1]
+    state = _fields(runtime.state)
+    # A middleware sees the whole state, and may supply the tool.
+    code = node.tools_by_name.get(name), node._wrap_tool_call, node._awrap_tool_call
+    captured = *code, state, _last_request(state), runtime.context, *_settings(runtime.config)
+    injected = _injected(node._injected_args.get(name), state, runtime.context)
+    described = Call("tool", [name, call["args"]], call["id"], captured, injected)
+    return await served.run_tool(call, described, lambda: plain(node, call, *args))
 
 
-def _injected(declared: Any, runtime: Any) -> dict[str, Any]:
+def _fields(state: Any) -> dict[str, Any]:
+    if isinstance(state, list):
+        return {"messages": state}
+    return dict(state if isinstance(state, dict) else getattr(state, "__dict__", {}))
+
+
+def _last_request(state: dict[str, Any]) -> Any:
+    messages = state["messages"] if isinstance(state.get("messages"), list) else []
+    return next((each for each in reversed(messages) if isinstance(each, HumanMessage)), None)
+
+
+def _settings(config: Any) -> list[tuple[str, Any]]:
+    """Returns the program's own entries of `configurable`."""
+    entries = config.get("configurable", {}).items()
+    return sorted(
+        (n, v) for n, v in entries if isinstance(n, str) and not n.startswith(_OWN_SETTINGS)
+    )
+
+
+def _injected(declared: Any, state: dict[str, Any], context: Any) -> dict[str, Any]:
     """Returns the state and context that a tool can read. Messages have the model's new ids."""
     fields = {*declared.state.values()} if declared else set()
     has_runtime = bool(declared and declared.runtime)
-    state = (
-        runtime.state if isinstance(runtime.state, dict) else getattr(runtime.state, "__dict__", {})
-    )
     read = {
         name: value
-        for name, value in list(state.items())
+        for name, value in state.items()
         if (has_runtime or None in fields or name in fields)
         and name not in _MANAGED
         and not _has_messages(value)
     }
-    return read | {"": runtime.context if has_runtime else None}
+    return read | {"": context if has_runtime else None}
 
 
 def _has_messages(value: Any) -> bool:
@@ -162,7 +197,11 @@ def _start_graph(
 ) -> None:
     if scratchpad := config["configurable"].get(_SCRATCHPAD):
         context = getattr(config["configurable"].get(_RUNTIME), "context", None)
-        number = served.start_subgraph(sorted(options["nodes"]), input, context)
+        nodes = sorted(options["nodes"])
+        captured = tuple(options["nodes"].values()), context, *_settings(config)
+        number = served.start_subgraph(
+            Call("graph", None, [nodes, input], captured, context, nodes)
+        )
         loop._caxton_number = number
         changes = {_SCRATCHPAD: replace(scratchpad, subgraph_counter=lambda: number)}
         config = {**config, "configurable": config["configurable"] | changes}
@@ -237,7 +276,8 @@ async def _run(
             return plain_call(function, input, schedule_task=numbered, **options)
 
         is_async = hasattr(loop, "__aenter__") and bool(asyncio._get_running_loop())
-        return served.call(getattr(function, "__name__", ""), input, start, is_async)
+        name = getattr(function, "__name__", "")
+        return served.call(Call("task", name, input, (function,)), start, is_async)
 
     async def execute(writer: Callable[[Any], None]) -> Any:
         def write(value: Any) -> None:

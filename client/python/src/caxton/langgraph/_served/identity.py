@@ -19,7 +19,7 @@ from caxton.langgraph._records import digest
 
 _TIME = re.compile(r"\d{4}-\d\d-\d\d[T ][\d:.]{7,}\d(Z|[+-]\d\d:\d\d)?|\b\d{10}(\d{3}|\.\d+)?\b")
 _NOW_SECONDS = 5
-_TEXT_MAX, _ITEMS_MAX = 1000, 100
+_TEXT_MAX, ITEMS_MAX = 1000, 100
 
 
 def fingerprint(*parts: object) -> str:
@@ -54,6 +54,8 @@ def outline(value: Any, depth: int = 3) -> str:
     kind = type(value)
     if issubclass(kind, str):
         return fingerprint(value[:_TEXT_MAX], len(value))[:16]
+    if kind is int:
+        return fingerprint(hex(value))[:16]  # Python refuses to print a very long decimal.
     if issubclass(kind, int | float | UUID | Decimal | date | Enum):
         return fingerprint(str(value))[:16]
     if issubclass(kind, BaseModel) or is_dataclass(kind):
@@ -61,7 +63,7 @@ def outline(value: Any, depth: int = 3) -> str:
         value = {name: getattr(value, name, None) for name in names}
     elif not issubclass(kind, dict | list | tuple):
         return kind.__name__
-    if not depth or len(value) > _ITEMS_MAX:
+    if not depth or len(value) > ITEMS_MAX:
         return kind.__name__
     if not issubclass(type(value), dict):
         return fingerprint([outline(each, depth - 1) for each in value])[:16]

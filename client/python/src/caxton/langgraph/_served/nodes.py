@@ -17,16 +17,17 @@ from contextvars import Context, ContextVar, copy_context
 from typing import Any
 from uuid import UUID
 
+from langgraph.constants import START
 from langgraph.runtime import get_runtime
 from langgraph.types import Interrupt
 
+from caxton._engine import places
 from caxton._engine.branches import Branch
 from caxton._engine.keys import KeySpace
-from caxton._engine.places import current_branch
 from caxton._engine.scope import Operation
 from caxton._engine.thread_hooks import starter
 from caxton.langgraph._served.calls import Calls, Slot
-from caxton.langgraph._served.hooks import Task, subgraph_number
+from caxton.langgraph._served.hooks import Call, Task, subgraph_number
 from caxton.langgraph._served.identity import fingerprint, outline
 from caxton.langgraph._served.loops import Variables
 from caxton.langgraph._served.task_order import TaskOrder
@@ -125,17 +126,20 @@ class Node:
                 return int(self.first_round + info.node_attempt - 1)
         return 0
 
-    def claim(
-        self, kind: str, name: object, input: Any, context: Any, nodes: set[str], within: str
-    ) -> Slot:
+    def claim(self, call: Call, within: str) -> Slot:
+        kind, calls, path = call.kind, self.owner.calls, places.place.get().path
         round = self.owner.round().rounds - self.owner.first_round + 1
-        name = fingerprint(self.key, kind, [name, within] if within else name)[:16]
+        name = fingerprint(self.key, kind, [call.name, within] if within else call.name)[:16]
         own = asyncio.current_task() if asyncio._get_running_loop() else threading.get_ident()
         # The threads of parallel tools arrive in any order, so they must not shift the numbers.
         caller = 0 if kind == "tool" else self._round.callers[within][own]
-        input, context = fingerprint(input)[:16], "" if context is None else outline(context)
-        call = Slot(kind, name, 0, 0, input, caller, within, context)
-        slot = self.owner.calls.claim(round, call, nodes)
+        wanted = Slot(kind, name, 0, 0, fingerprint(call.input)[:16], caller, within)._replace(
+            context="" if call.context is None else outline(call.context),
+            captured=calls.captures.digest(call.captured),
+            shape=fingerprint([function for function, _ in path])[:8],
+            branch=".".join(str(number) for _, number in path),
+        )
+        slot = calls.claim(round, wanted, set(call.nodes) - {START})
         self._round.slots.append(slot)
         if self._is_in_middleware():
             self._middleware_calls.add(slot)
@@ -151,7 +155,10 @@ class Node:
             self._round = Round(self.prefix, self._round.rounds + 1)
         if self._is_in_middleware():
             failed = self._tool_tries if self.tool_has_failed else []
-            self._tool_tries = [*failed, (current_branch(), time.monotonic(), self.tool_failed_at)]
+            self._tool_tries = [
+                *failed,
+                (places.current_branch(), time.monotonic(), self.tool_failed_at),
+            ]
         self.tool_count += 1
 
     def child(self, task: Task, thread: str) -> Node:

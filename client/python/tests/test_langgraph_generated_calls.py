@@ -1,0 +1,216 @@
+"""Generated nodes make equal calls for several customers, in another order after each approval.
+
+Each customer must be paid once and get their own result. A node whose calls had not all begun may
+instead be rejected, before a call has acted on the progress of another.
+"""
+
+import asyncio
+import os
+import random
+import uuid
+from collections import Counter
+from contextvars import ContextVar
+from dataclasses import dataclass, field
+from functools import partial
+from typing import TypedDict
+
+import pytest
+from langchain.tools import ToolRuntime
+from langchain_core.messages import AIMessage, HumanMessage
+from langchain_core.tools import StructuredTool
+from langgraph.config import get_config
+from langgraph.func import task
+from langgraph.graph import StateGraph
+from langgraph.prebuilt import ToolNode
+from langgraph.runtime import get_runtime
+from langgraph.types import interrupt
+
+from caxton import RunFailed, current_run
+from caxton.langgraph import serve_graph
+
+CAPTURED = ["closure", "dict", "object", "method", "default", "variable"]
+CARRIERS = {
+    "task": CAPTURED,
+    "subgraph": [*CAPTURED, "config", "context"],
+    "tool": [*CAPTURED, "config", "message", "field", "middleware"],
+}
+customer_variable = ContextVar("customer")
+
+
+class State(TypedDict, total=False):
+    seed: int
+    result: object
+
+
+class Account:
+    def __init__(self, customer, work):
+        self.customer, self.work = customer, work
+
+    async def refund(self):
+        return await self.work(self.customer)
+
+
+class Refund(StructuredTool):
+    customer: str
+
+    async def _arun(self):
+        return await self.coroutine(self.customer)
+
+
+@dataclass
+class Program:
+    seed: int
+    paid: Counter = field(default_factory=Counter)
+    passes: int = 0
+
+    def __post_init__(self):
+        self.rng = rng = random.Random(self.seed)
+        self.kind = rng.choice([*CARRIERS])
+        self.carrier = rng.choice(CARRIERS[self.kind])
+        self.customers = ["ann", "bob", "cy", "di"][: rng.randint(2, 4)]
+        # Only its asyncio task tells whose call it is if the customer is in a context variable.
+        fixed = self.carrier == "variable"
+        self.order = "gather" if fixed else rng.choice(["gather", "set", "pool", "unpaid"])
+        self.all_begin = fixed or self.order == "unpaid" or rng.random() < 0.7
+
+    async def work(self, customer):
+        quote = await current_run().step("quote", lambda: customer, returns=str)
+        if customer == self.customers[-1]:
+            interrupt(f"Refund {customer}?")
+        await current_run().effect("pay", lambda _: self.paid.update([(customer, quote)]))
+        return customer
+
+    def function(self, customer):
+        work, record, log = self.work, {"name": customer}, []
+        account = Account(customer, work)
+
+        async def closure():
+            log.append(self.passes)
+            return await work(customer)
+
+        async def default(name=customer):
+            return await work(name)
+
+        async def other():
+            if self.carrier == "variable":
+                return await work(customer_variable.get())
+            if self.carrier == "context":
+                return await work(get_runtime().context["customer"])
+            return await work(get_config()["configurable"]["customer"])
+
+        async def from_dict():
+            return await work(record["name"])
+
+        async def from_object():
+            return await account.refund()
+
+        functions = {"closure": closure, "default": default, "method": account.refund}
+        return {**functions, "dict": from_dict, "object": from_object}.get(self.carrier, other)
+
+    async def call(self, customer):
+        customer_variable.set(customer)
+        function = self.function(customer)
+        settings = {**get_config()["configurable"], "customer": customer}
+        config = {"configurable": settings} if self.carrier == "config" else None
+
+        async def refund():
+            return await function()
+
+        async def node(_):
+            return {"result": await function()}
+
+        if self.kind == "task":
+            return await task(refund)()
+        if self.kind == "tool":
+            return await self.call_tool(customer, refund, config)
+        graph = StateGraph(State).add_node("n", node).set_entry_point("n").compile()
+        context = {"customer": customer} if self.carrier == "context" else None
+        return (await graph.ainvoke({"seed": 0}, config, context=context))["result"]
+
+    async def call_tool(self, customer, refund, config):
+        async def from_message(runtime: ToolRuntime):
+            return await self.work(runtime.state["messages"][0].text)
+
+        async def supply(customer, request, handler):
+            async def supplied():
+                return await self.work(customer)
+
+            return await handler(request.override(tool=tool(supplied)))
+
+        def tool(function, kind=StructuredTool, **fields):
+            return kind(name="refund", args_schema={}, coroutine=function, **fields)
+
+        if self.carrier == "message":
+            tools = ToolNode([StructuredTool.from_function(None, from_message, "refund", "Pays.")])
+        elif self.carrier == "field":
+            tools = ToolNode([tool(self.work, Refund, customer=customer)])
+        elif self.carrier == "middleware":
+            tools = ToolNode([], awrap_tool_call=partial(supply, customer))
+        else:
+            tools = ToolNode([tool(refund)])
+        call = {"name": "refund", "args": {}, "id": uuid.uuid4().hex}
+        prompt = HumanMessage(customer if self.carrier == "message" else "Refund.")
+        state = {"messages": [prompt, AIMessage("", tool_calls=[call])]}
+        return (await tools.ainvoke(state, config))["messages"][0].content
+
+    async def node(self):
+        self.passes += 1
+        todo, results = list(self.customers), {}
+
+        async def handle(customer):
+            # The first execution ends at its interrupt, perhaps before the late calls begin.
+            is_early = self.passes == 1 and self.all_begin
+            await asyncio.sleep(0 if is_early else self.rng.choice([0, 0.05, 0.5]))
+            results[customer] = await self.call(customer)
+
+        async def drain():
+            while todo:
+                await handle(todo.pop(0))
+
+        if self.order == "unpaid":
+            results = {customer: customer for customer, _ in self.paid}
+            todo = [each for each in todo if each not in results]
+            await drain()
+        elif self.order == "pool":
+            await asyncio.gather(drain(), drain())
+        else:
+            if self.order == "set":
+                self.rng.shuffle(todo)
+            await asyncio.gather(*map(handle, todo))
+        return {"result": results}
+
+
+async def verdict(served, program):
+    handle = await served.submit({"seed": program.seed})
+    right = Counter((each, each) for each in program.customers)
+    try:
+        await handle.answer(await handle.question(timeout=100), "yes")
+        result = (await handle.result(100))["result"]
+    except RunFailed as error:
+        is_safe = not program.all_begin and program.paid <= right
+        return "" if is_safe and "another order" in str(error) else str(error)
+    return "" if program.paid == right and result == dict(right.keys()) else str(result)
+
+
+@pytest.mark.parametrize("batches", [1, pytest.param(8, marks=pytest.mark.long)])
+def test_each_call_continues_its_own_progress(app, batches):
+    first = int(os.environ.get("SEED") or (batches > 1 and random.randrange(1 << 20)))
+    print(f"repeat with SEED={first}")
+    programs = {seed: Program(seed) for seed in range(first, first + 20 * batches)}
+
+    async def node(state):
+        return await programs[state["seed"]].node()
+
+    async def judge(batch):
+        found = await asyncio.gather(*(verdict(served, each) for each in batch))
+        return [
+            f"{p.seed} {p.kind} {p.carrier} {p.order} {p.all_begin}: {[*p.paid]} {problem}"
+            for p, problem in zip(batch, found, strict=True)
+            if problem
+        ]
+
+    graph = StateGraph(State).add_node("n", node).set_entry_point("n").compile()
+    served, todo = serve_graph(app, graph, name="g", attempts=1), [*programs.values()]
+    with app.worker():
+        wrong = [asyncio.run(judge(todo[n::batches])) for n in range(batches)]
+    assert not any(wrong), "\n".join(line for each in wrong for line in each)
