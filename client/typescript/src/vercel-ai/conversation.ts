@@ -24,7 +24,10 @@ export class Conversation {
   readonly outages: Outages;
   /** The AI SDK sees only recorded aborts, so that a replay stops at the same point. */
   readonly controller = new AbortController();
-  readonly outlet = new Outlet(this.controller, () => this.outages.reveal());
+  readonly outlet = new Outlet(this.controller, () => {
+    this.outages.reveal();
+    if (!this.exit) this.outages.handOver();
+  });
   /** The current `runtimeContext` and `toolsContext`. */
   contexts: unknown[] = [];
   readonly variables = new Variables(this);

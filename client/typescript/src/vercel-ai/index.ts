@@ -103,6 +103,7 @@ function intercept(
     });
     const leave = () => {
       if (conversation.exit) throw conversation.exit;
+      conversation.outages.handOver();
     };
     const guarded = (value: unknown) => {
       // This method swallows the errors of the stream.

@@ -19,8 +19,15 @@ export class Outages {
     private readonly scope: Scope,
   ) {}
 
+  /** The attempt may end anywhere between this failure and the next model call. */
   add(key: string): void {
     this.#keys.add(key);
+    if (!(this.live.unread ??= new Map()).has(key)) this.live.unread.set(key, "");
+  }
+
+  /** The handler gets the errors in a result or stream, and may pass them to no model. */
+  handOver(): void {
+    for (const key of this.#keys) if (!this.live.unread?.get(key)) this.live.unread?.delete(key);
   }
 
   /** Lets a resume repeat the tools, unless it keeps the outcome of this model call. */

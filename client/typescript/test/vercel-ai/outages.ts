@@ -88,6 +88,33 @@ cases(0, {
     }
   },
 
+  async "a resume repeats a failed tool unless its conversation has returned"({ submit }) {
+    for (const returns of [false, true]) {
+      [down, paid.length] = [true, 0];
+      const handle = await submit(async () => {
+        let reach!: () => void;
+        const reached = new Promise<void>((resolve) => (reach = resolve));
+        const slow = async () => {
+          reach();
+          if (down) await new Promise(() => {});
+        };
+        const settings = { ...loop, model: scripted(["pay"]), tools: { pay } };
+        const asked = generate(
+          returns ? { ...settings, stopWhen: () => true } : { ...settings, onStepFinish: slow },
+        );
+        const other = (returns ? asked : reached).then(() => {
+          if (down) throw httpError(503);
+        });
+        await Promise.all([asked, other]);
+      }, 1);
+      await assert.rejects(handle.result(), /scripted/);
+      down = false;
+      await handle.resume();
+      await handle.result();
+      assert.deepEqual(paid, returns ? [] : ["pay"]);
+    }
+  },
+
   async "a resume asks before it repeats a held tool"({ submit }) {
     for (const answer of ["repeat", "failed"]) {
       [down, paid.length] = [true, 0];
