@@ -1,7 +1,11 @@
 """Calls are matched by their state and context, whatever those contain, and also in forks."""
 
+import asyncio
 import uuid
 from dataclasses import dataclass, field
+from datetime import date
+from decimal import Decimal
+from pathlib import Path
 from typing import TypedDict
 
 import pytest
@@ -13,12 +17,13 @@ from langgraph.managed import RemainingSteps
 from langgraph.prebuilt import ToolNode
 from langgraph.types import interrupt
 from test_langgraph_call_identity import approved, ask_tools
-from test_langgraph_deployments import START
-from test_langgraph_retries import Provider
+from test_langgraph_deployments import START, deploy
+from test_langgraph_retries import Provider, retried
 from test_langgraph_serving import parallel
 
 from caxton import RunFailed, current_run
 from caxton.langgraph import serve_graph
+from caxton.langgraph._served.captures import Captures
 
 pytestmark = pytest.mark.long
 
@@ -184,3 +189,93 @@ def test_an_id_in_the_key_of_a_tools_task_does_not_pay_twice(app):
     with pytest.raises(RunFailed, match="that id"):
         approved(app, node)
     assert len(provider.calls) == 1
+
+
+@pytest.mark.parametrize("cause", ["interrupt", "retry"])
+def test_a_pool_may_capture_a_new_id_if_its_inputs_name_the_items(app, cause):
+    passes = []
+
+    async def node(_):
+        passes.append(1)
+        todo, done = [*"abcdef"], []
+
+        async def drain():
+            while todo:
+                item, request_id = todo.pop(0), uuid.uuid4().hex
+
+                async def work(item, request_id=request_id):
+                    return item.upper()
+
+                done.append(await task(work)(item))
+                await asyncio.sleep(1 if item == "a" and len(passes) == 1 else 0)
+
+        await asyncio.gather(drain(), drain())
+        if cause == "interrupt":
+            interrupt("Close?")
+        elif len(passes) == 1:
+            raise ConnectionError
+        return {"items": sorted(done)}
+
+    assert (approved if cause == "interrupt" else retried)(app, node)["items"] == [*"ABCDEF"]
+
+
+def test_a_pool_gets_the_results_of_equal_calls_in_their_order(app):
+    seen = []
+
+    @task
+    async def voucher():
+        return uuid.uuid4().hex
+
+    async def node(_):
+        todo, vouchers = [*"abcd"], {}
+        seconds = {"a": 0.05, "b": 0.6, "c": 1.2} if seen else {"a": 0.6, "b": 0.05, "c": 1.2}
+
+        async def drain():
+            while todo:
+                customer = todo.pop(0)
+                vouchers[customer] = await voucher()
+                await asyncio.sleep(seconds.get(customer, 0))
+
+        await asyncio.gather(drain(), drain())
+        seen.append(vouchers)
+        interrupt("Send these?")
+
+    approved(app, node)
+    assert seen[0] == seen[1]
+
+
+def test_a_late_customer_is_rejected_before_it_uses_the_results_of_another(app):
+    passes, mailed = [], []
+
+    async def mail(customer):
+        async def look_up(field):
+            return customer
+
+        await asyncio.sleep(1.5 if (customer == "bob") == (len(passes) == 1) else 0)
+        found = [await task(look_up)(field) for field in ("address", "balance")]
+        interrupt("Mail?")
+        mailed.append((customer, found))
+
+    async def node(_):
+        passes.append(1)
+        await asyncio.gather(mail("ann"), mail("bob"))
+
+    with pytest.raises(RunFailed, match="another order"):
+        deploy(app, {"n": node}, {"n": node})
+    assert all(found == [customer] * 2 for customer, found in mailed)
+
+
+@pytest.mark.parametrize(
+    "make",
+    [
+        lambda n: date(2027, 1, n),
+        lambda n: Path(str(n)),
+        lambda n: {"order_id": n},
+        lambda n: "Rules. " * 1000 + str(n),
+        lambda n: 10**5000 + n,
+        Decimal,
+    ],
+)
+def test_a_closure_names_its_item(make):
+    digests = [Captures().digest(lambda item=item: item) for item in map(make, (1, 2, 1))]
+    assert digests[0] == digests[2] != digests[1]

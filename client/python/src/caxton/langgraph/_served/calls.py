@@ -8,7 +8,7 @@ import sys
 import threading
 from collections import Counter, defaultdict
 from collections.abc import Awaitable, Callable
-from typing import Any, NamedTuple
+from typing import Any
 
 from caxton import _failures
 from caxton._engine.history import History
@@ -17,6 +17,7 @@ from caxton._runtime import Job, start_io
 from caxton.errors import FinalFailure, OperationFailed
 from caxton.langgraph._served.captures import Captures
 from caxton.langgraph._served.except_clauses import is_handling
+from caxton.langgraph._served.slots import Slot, Twins
 
 Notes = dict[str, Any]
 _REORDERED = (
@@ -28,38 +29,6 @@ NEW_ID = (
     "a node ran again, and its model gave a tool call a new id. The tool has {}, so it could "
     "repeat a call or take the result of another. Call the model in its own node or in a @task"
 )
-
-
-class Slot(NamedTuple):
-    kind: str
-    name: str
-    # Its place among the calls with that name, from which its keys derive.
-    place: int
-    # LangGraph's number, under which it saves the call's progress.
-    number: int
-    input: str
-    caller: int
-    # The step or effect that made the call. Once that has finished, the call is never made again.
-    within: str = ""
-    # A digest of what the call gets besides its input, which tells equal calls apart.
-    context: str = ""
-    # A digest of the identifiers that its code has captured.
-    captured: str = ""
-    # Digests of the functions, and of the numbers, of the asyncio tasks that lead to the call.
-    shape: str = ""
-    branch: str = ""
-
-    def likeness(self, other: "Slot") -> tuple[bool, ...]:
-        context, captured = self.context == other.context, self.captured == other.captured
-        branch = self.shape == other.shape and self.branch == other.branch
-        return context and captured, self.input == other.input, context, captured, branch
-
-    def descriptions(self) -> set[tuple[str, ...]]:
-        brief = self.name, "" if self.kind == "tool" else self.input, self.context
-        return {brief, (*brief, self.captured)}
-
-    def position(self) -> object:
-        return [self.within, self.place] if self.within else self.place
 
 
 class Calls:
@@ -122,8 +91,7 @@ class Calls:
             # A RetryPolicy runs the calls again, but they keep their keys.
             if not slot or round > 1 or slot in self._retried:
                 place = slot.place if slot else self._next[name]
-                captured = self._renamed.get((name, call.captured), call.captured)
-                slot = call._replace(place=place, number=self._next[kind], captured=captured)
+                slot = self._twins.as_recorded(call)._replace(place=place, number=self._next[kind])
                 self._add(slot)
                 self.note(f"call/{name}/{place}", list(slot))
                 if nodes:
@@ -141,31 +109,18 @@ class Calls:
         return ""
 
     def _match(self, call: Slot, nodes: set[str]) -> Slot | None:
-        """Tool calls with one name have equal arguments, and their input is the model's id."""
-        free = self._free[call.name]
-        equal = free if call.kind == "tool" else [s for s in free if s.input == call.input]
-        slot = max(equal, key=call.likeness, default=None)
-        if not (slot and call.kind == "tool" and slot.input == call.input):
-            self._reject_swap(call, slot)
-        if not slot:
-            return self._match_changed_input(call, nodes)
-        if slot.input != call.input:
+        """Tool calls with one name have equal arguments, and a model may give them new ids."""
+        free, is_tool = self._free[call.name], call.kind == "tool"
+        slot = self._twins.choose(call, (s for s in free if is_tool or s.input == call.input))
+        if slot and is_tool and slot.input == call.input:
+            return slot
+        if self._twins.is_swap(call, slot, bool(slot and self._is_used(slot))):
+            raise FinalFailure(_REORDERED)
+        if slot and is_tool:
             if slot.context != call.context and any(map(self._is_used, free)):
                 raise FinalFailure(NEW_ID.format("another state or context"))
             self.has_new_ids = True
-        self._renamed.setdefault((call.name, call.captured), slot.captured)
-        return slot
-
-    def _reject_swap(self, call: Slot, slot: Slot | None) -> None:
-        """A call may have a changed context or closure, unless the old one is another call's."""
-        own, recorded = call.descriptions(), slot.descriptions() if slot else set()
-        if not self._changed.isdisjoint(own - recorded):
-            raise FinalFailure(_REORDERED)
-        if slot and own != recorded and self._is_used(slot):
-            shared = self._surroundings[slot.context, slot.captured] > 1
-            if slot.shape == call.shape and slot.branch != call.branch and not shared:
-                raise FinalFailure(_REORDERED)
-            self._changed |= recorded - own
+        return slot or self._match_changed_input(call, nodes)
 
     def _match_changed_input(self, call: Slot, nodes: set[str]) -> Slot | None:
         """An input may contain the time."""
@@ -240,17 +195,13 @@ class Calls:
         self._round = round
         # The recorded inputs that other inputs have replaced, each with the caller that did so.
         self._lent: dict[tuple[str, str], int] = {}
-        # Likewise, the descriptions that other contexts or closures have replaced.
-        self._changed: set[tuple[str, ...]] = set()
-        # Calls that capture the same values are recorded alike, even if those have changed.
-        self._renamed: dict[tuple[str, str], str] = {}
-        self._surroundings: Counter[tuple[str, str]] = Counter()
         self._next: Counter[str] = Counter()
         self._free: dict[str, list[Slot]] = defaultdict(list)
-        for slot in sorted(Slot(*v) for key, v in self.notes.items() if key.startswith("call/")):
+        recorded = sorted(Slot(*v) for key, v in self.notes.items() if key.startswith("call/"))
+        self._twins = Twins(recorded)
+        for slot in recorded:
             self._add(slot)
             self._free[slot.name].append(slot)
-            self._surroundings[slot.context, slot.captured] += 1
 
     def _add(self, slot: Slot) -> None:
         self.slots[slot.kind, slot.number] = slot

@@ -8,8 +8,11 @@ import dis
 from collections.abc import Iterable
 from contextlib import suppress
 from dataclasses import is_dataclass
+from datetime import date
+from decimal import Decimal
 from enum import Enum
 from functools import lru_cache, partial
+from pathlib import PurePath
 from types import CodeType, FunctionType, MethodType, ModuleType
 from typing import Any
 from uuid import UUID
@@ -32,8 +35,11 @@ class Captures:
         self._seen: dict[tuple[int, int], tuple[object, str]] = {}
 
     def digest(self, value: Any, depth: int = _CODE_DEPTH) -> str:
-        if issubclass(type(value), str | int | UUID | Enum):
+        kind = type(value)
+        if kind is date or issubclass(kind, str | int | UUID | Enum | Decimal | PurePath):
             return outline(value)
+        if value is None or kind in (list, set, bytes, float):
+            return ""
         if depth and (key := (id(value), depth)) not in self._seen:
             parts = []
             with suppress(Exception):  # Any object may be captured, and other threads may use it.

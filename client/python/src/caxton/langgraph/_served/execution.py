@@ -23,7 +23,6 @@ from caxton._runtime import is_blocking, run_sync
 from caxton.errors import FinalFailure, HandlerExit, LeaseLost, OperationFailed
 from caxton.langgraph._served import hooks
 from caxton.langgraph._served.answers import Answers
-from caxton.langgraph._served.calls import Slot
 from caxton.langgraph._served.checkpoints import Marks
 from caxton.langgraph._served.counters import Counts, counting
 from caxton.langgraph._served.except_clauses import is_cleaning_up
@@ -32,6 +31,7 @@ from caxton.langgraph._served.nodes import Node, calling_node, current_node, nod
 from caxton.langgraph._served.restarts import Restarts
 from caxton.langgraph._served.retries import keep_handled_failure, preceding_failure
 from caxton.langgraph._served.sibling_failures import SiblingFailures
+from caxton.langgraph._served.slots import Slot
 from caxton.langgraph._served.streaming import Streams
 from caxton.langgraph._served.task_order import TaskOrder
 from caxton.langgraph._served.timeline import Timeline

@@ -8,6 +8,7 @@ from dataclasses import is_dataclass
 from datetime import date, datetime
 from decimal import Decimal
 from enum import Enum
+from pathlib import PurePath
 from typing import Any
 from uuid import UUID
 
@@ -53,10 +54,10 @@ def outline(value: Any, depth: int = 3) -> str:
     """Digests the small plain parts of live data, which may be huge, shared or opaque."""
     kind = type(value)
     if issubclass(kind, str):
-        return fingerprint(value[:_TEXT_MAX], len(value))[:16]
+        return fingerprint(value[:_TEXT_MAX], value[-_TEXT_MAX:], len(value))[:16]
     if kind is int:
         return fingerprint(hex(value))[:16]  # Python refuses to print a very long decimal.
-    if issubclass(kind, int | float | UUID | Decimal | date | Enum):
+    if issubclass(kind, int | float | UUID | Decimal | date | PurePath | Enum):
         return fingerprint(str(value))[:16]
     if issubclass(kind, BaseModel) or is_dataclass(kind):
         names = getattr(kind, "model_fields", None) or getattr(kind, "__dataclass_fields__", ())

@@ -26,10 +26,11 @@ from caxton._engine.branches import Branch
 from caxton._engine.keys import KeySpace
 from caxton._engine.scope import Operation
 from caxton._engine.thread_hooks import starter
-from caxton.langgraph._served.calls import Calls, Slot
+from caxton.langgraph._served.calls import Calls
 from caxton.langgraph._served.hooks import Call, Task, subgraph_number
 from caxton.langgraph._served.identity import fingerprint, outline
 from caxton.langgraph._served.loops import Variables
+from caxton.langgraph._served.slots import Slot
 from caxton.langgraph._served.task_order import TaskOrder
 
 current_node: ContextVar[Node] = ContextVar("caxton_node")

@@ -1,0 +1,86 @@
+"""The record of a node's call, and how a later execution tells equal calls apart."""
+
+from collections import Counter, defaultdict
+from collections.abc import Iterable
+from typing import NamedTuple
+
+
+class Slot(NamedTuple):
+    kind: str
+    name: str
+    # Its place among the calls with that name, from which its keys derive.
+    place: int
+    # LangGraph's number, under which it saves the call's progress.
+    number: int
+    input: str
+    caller: int
+    # The step or effect that made the call. Once that has finished, the call is never made again.
+    within: str = ""
+    # A digest of what the call gets besides its input, which tells equal calls apart.
+    context: str = ""
+    # A digest of the identifiers that its code has captured.
+    captured: str = ""
+    # Digests of the functions, and of the numbers, of the asyncio tasks that lead to the call.
+    shape: str = ""
+    branch: str = ""
+
+    def position(self) -> object:
+        return [self.within, self.place] if self.within else self.place
+
+    def descriptions(self) -> tuple[tuple[str, ...], ...]:
+        """From the briefest to the fullest. A tool's input is only the model's id."""
+        request = self.name, "" if self.kind == "tool" else self.input
+        return request, (*request, self.context), (*request, self.context, self.captured)
+
+
+class Twins:
+    """Chooses among recorded calls with equal input, and notices when a choice is unsafe."""
+
+    def __init__(self, recorded: list[Slot]) -> None:
+        # The recorded descriptions whose progress a call with another description has taken.
+        self._taken: set[tuple[str, ...]] = set()
+        self._renamed: dict[tuple[str, str], str] = {}
+        repeats = Counter((s.descriptions()[-1], s.shape, s.branch) for s in recorded)
+        # The workers of a pool take their items in a fixed order, but not in fixed turns.
+        self._pooled = {full for (full, _, _), count in repeats.items() if count > 1}
+        groups: dict[tuple[str, str], list[Slot]] = defaultdict(list)
+        for slot in recorded:
+            groups[slot.kind, slot.shape].append(slot)
+        self._named = {key for key, group in groups.items() if _inputs_name_items(group)}
+
+    def choose(self, call: Slot, candidates: Iterable[Slot]) -> Slot | None:
+        best: Slot | None = None
+        highest: tuple[bool, ...] = ()
+        by_order = call.descriptions()[-1] in self._pooled
+        for slot in candidates:
+            context, captured = slot.context == call.context, slot.captured == call.captured
+            branch = by_order or (slot.shape == call.shape and slot.branch == call.branch)
+            likeness = context and captured, slot.input == call.input, context, captured, branch
+            if likeness > highest:
+                best, highest = slot, likeness
+            if all(likeness):
+                break
+        if best:
+            self._renamed.setdefault((call.name, call.captured), best.captured)
+        return best
+
+    def as_recorded(self, call: Slot) -> Slot:
+        """Calls that capture the same values are recorded alike, even if those have changed."""
+        return call._replace(captured=self._renamed.get((call.name, call.captured), call.captured))
+
+    def is_swap(self, call: Slot, slot: Slot | None, is_used: bool) -> bool:
+        """A call's context or closure may change, unless the old one can be another call's."""
+        own, recorded = set(call.descriptions()), set(slot.descriptions() if slot else ())
+        if not self._taken.isdisjoint(own - recorded):
+            return True
+        if not slot or not is_used or own == recorded:
+            return False
+        self._taken |= recorded - own
+        is_sibling = slot.shape == call.shape and slot.branch != call.branch
+        return is_sibling and (slot.kind, slot.shape) not in self._named
+
+
+def _inputs_name_items(group: list[Slot]) -> bool:
+    """Whether several tasks have made these calls, and no two differ only besides their input."""
+    requests, _, fullest = map(set, zip(*(slot.descriptions() for slot in group), strict=True))
+    return len({slot.branch for slot in group}) > 1 and len(requests) == len(fullest)
