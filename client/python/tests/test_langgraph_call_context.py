@@ -1,6 +1,7 @@
 """Calls are matched by their state and context, whatever those contain, and also in forks."""
 
 import asyncio
+import time
 import uuid
 from dataclasses import dataclass, field
 from datetime import date
@@ -11,6 +12,7 @@ from typing import TypedDict
 import pytest
 from langchain.tools import ToolRuntime
 from langchain_core.messages import AIMessage
+from langchain_core.runnables.config import ContextThreadPoolExecutor
 from langgraph.func import task
 from langgraph.graph import MessagesState, StateGraph
 from langgraph.managed import RemainingSteps
@@ -279,3 +281,36 @@ def test_a_late_customer_is_rejected_before_it_uses_the_results_of_another(app):
 def test_a_closure_names_its_item(make):
     digests = [Captures().digest(lambda item=item: item) for item in map(make, (1, 2, 1))]
     assert digests[0] == digests[2] != digests[1]
+
+
+@pytest.mark.parametrize("late", ["", "cy"])
+@pytest.mark.parametrize("way", ["task", "subgraph", "tool"])
+def test_threads_are_told_apart_by_their_arguments(app, way, late):
+    paid, passes, customers = [], [], ["ann", "bob", "cy"]
+
+    def handle(customer):
+        if customer == late and len(passes) == 1:
+            return ""
+        time.sleep(0.3 * customers[:: 1 if len(passes) == 1 else -1].index(customer))
+        headers = [customer]
+
+        def refund(_=None):
+            """Pays."""
+            current_run().sync.effect("pay", lambda _: paid.append(headers[0]))
+            return headers[0]
+
+        if way == "task":
+            return task(refund)().result()
+        if way == "tool":
+            return ToolNode([refund]).invoke([request("refund")])[0].content
+        graph = parallel(n=lambda _: {"items": [refund()]}).compile()
+        return graph.invoke(START)["items"][0]
+
+    def node(_):
+        passes.append(1)
+        with ContextThreadPoolExecutor() as pool:
+            results = [*pool.map(handle, customers)]
+        interrupt("Close?")
+        return {"items": results}
+
+    assert approved(app, node)["items"] == paid == customers

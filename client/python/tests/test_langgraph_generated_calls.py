@@ -68,10 +68,9 @@ class Program:
         self.kind = rng.choice([*CARRIERS])
         self.carrier = rng.choice(CARRIERS[self.kind])
         self.customers = ["ann", "bob", "cy", "di"][: rng.randint(2, 4)]
-        # Only its asyncio task tells whose call it is if the customer is in a context variable.
-        fixed = self.carrier == "variable"
-        self.order = "gather" if fixed else rng.choice(["gather", "set", "pool", "unpaid"])
-        self.all_begin = fixed or self.order == "unpaid" or rng.random() < 0.7
+        self.order = rng.choice(["gather", "set", "pool", "unpaid", "completed"])
+        # Only the caller's variables can name a customer that is in a context variable.
+        self.all_begin = self.carrier == "variable" or self.order == "unpaid" or rng.random() < 0.7
 
     async def work(self, customer):
         quote = await current_run().step("quote", lambda: customer, returns=str)
@@ -171,6 +170,10 @@ class Program:
             results = {customer: customer for customer, _ in self.paid}
             todo = [each for each in todo if each not in results]
             await drain()
+        elif self.order == "completed":
+            delays = [0 if self.passes == 1 else self.rng.random() / 4 for _ in todo]
+            found = asyncio.as_completed([*map(asyncio.sleep, delays, todo)])
+            await asyncio.gather(*[asyncio.create_task(handle(await each)) for each in found])
         elif self.order == "pool":
             await asyncio.gather(drain(), drain())
         else:

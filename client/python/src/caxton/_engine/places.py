@@ -13,6 +13,7 @@ from types import FrameType, MappingProxyType
 from typing import NamedTuple
 
 from caxton._engine.branches import Branch
+from caxton._engine.variables import Variable, callers_variables
 
 _LIBRARIES = {"asyncio", "concurrent", "anyio", "caxton", "langgraph", "langchain_core"}
 _PATH_MAX = 16
@@ -70,6 +71,8 @@ class Place(NamedTuple):
     path: tuple[tuple[str, int], ...] = ()
     # How many tasks this one has started there, by function. Skipped work starts other functions.
     started: Mapping[str, int] = MappingProxyType({})
+    # The variables of the code in that node which has started this task.
+    variables: tuple[Variable, ...] = ()
 
 
 START = Place()
@@ -84,11 +87,11 @@ def fork(function: str) -> Place:
     """Moves to the place of a new task, and returns that at which its parent continues."""
     here = place.get()
     after, branch = _digest(f"{here.after} {here.tasks}"), here.branch and Branch(here.branch)
-    path, started = here.path, here.started
+    path, started, variables = here.path, here.started, here.variables
     if branch:
-        number = started.get(function, 0)
+        number, variables = started.get(function, 0), callers_variables(variables)
         path, started = (*path, (function, number))[-_PATH_MAX:], {**started, function: number + 1}
-    place.set(Place(after, enclosing=here.enclosing, branch=branch, path=path))
+    place.set(Place(after, enclosing=here.enclosing, branch=branch, path=path, variables=variables))
     return here._replace(tasks=here.tasks + 1, started=started)
 
 
@@ -117,11 +120,26 @@ def note_poll(caller: FrameType, awaited: Branch | None) -> None:
 @contextmanager
 def in_node() -> Iterator[None]:
     outer = place.get()
-    place.set(outer._replace(branch=Branch(outer.branch), path=(), started=START.started))
+    place.set(
+        outer._replace(branch=Branch(outer.branch), path=(), started=START.started, variables=())
+    )
     try:
         yield
     finally:
-        place.set(place.get()._replace(branch=outer.branch, path=outer.path, started=outer.started))
+        place.set(
+            place.get()._replace(
+                branch=outer.branch,
+                path=outer.path,
+                started=outer.started,
+                variables=outer.variables,
+            )
+        )
+
+
+def pass_on_variables() -> None:
+    """Call this before a library copies the context for its threads."""
+    here = place.get()
+    place.set(here._replace(variables=callers_variables(here.variables)))
 
 
 def count_expiry() -> None:

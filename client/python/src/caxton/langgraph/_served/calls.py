@@ -114,6 +114,8 @@ class Calls:
         slot = self._twins.choose(call, (s for s in free if is_tool or s.input == call.input))
         if slot and is_tool and slot.input == call.input:
             return slot
+        if self._twins.is_new_item(call):
+            return None
         if self._twins.is_swap(call, slot, bool(slot and self._is_used(slot))):
             raise FinalFailure(_REORDERED)
         if slot and is_tool:

@@ -23,6 +23,7 @@ from langgraph.checkpoint.base import Checkpoint
 from langgraph.constants import TAG_HIDDEN
 from langgraph.types import interrupt
 
+from caxton._engine.places import pass_on_variables
 from caxton._log import log
 from caxton._runtime import blocking
 
@@ -101,6 +102,7 @@ def install() -> None:
             (runner, "arun_with_retry", _run),
             (runner, "run_with_retry", _on_thread(_run)),
             (tools, "_arun_one", _run_tool),
+            (tools, "_parse_input", _start_tools),
             (tools, "_run_one", _on_thread(_run_tool)),
             (loops.PregelLoop, "__init__", _start_graph),
             (loops.PregelLoop, "tick", _tick),
@@ -140,6 +142,11 @@ def _on_thread(hook: Callable[..., Awaitable[Any]]) -> Callable[..., Any]:
         return await hook(served, awaitable, *args, **options)
 
     return blocking(call)
+
+
+def _start_tools(_: Host, plain: Callable[..., Any], *args: Any) -> Any:
+    pass_on_variables()
+    return plain(*args)
 
 
 async def _run_tool(

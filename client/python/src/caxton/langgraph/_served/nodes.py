@@ -26,6 +26,8 @@ from caxton._engine.branches import Branch
 from caxton._engine.keys import KeySpace
 from caxton._engine.scope import Operation
 from caxton._engine.thread_hooks import starter
+from caxton._engine.variables import callers_variables
+from caxton.langgraph._served import items
 from caxton.langgraph._served.calls import Calls
 from caxton.langgraph._served.hooks import Call, Task, subgraph_number
 from caxton.langgraph._served.identity import fingerprint, outline
@@ -128,7 +130,7 @@ class Node:
         return 0
 
     def claim(self, call: Call, within: str) -> Slot:
-        kind, calls, path = call.kind, self.owner.calls, places.place.get().path
+        kind, calls, here = call.kind, self.owner.calls, places.place.get()
         round = self.owner.round().rounds - self.owner.first_round + 1
         name = fingerprint(self.key, kind, [call.name, within] if within else call.name)[:16]
         own = asyncio.current_task() if asyncio._get_running_loop() else threading.get_ident()
@@ -137,8 +139,9 @@ class Node:
         wanted = Slot(kind, name, 0, 0, fingerprint(call.input)[:16], caller, within)._replace(
             context="" if call.context is None else outline(call.context),
             captured=calls.captures.digest(call.captured),
-            shape=fingerprint([function for function, _ in path])[:8],
-            branch=".".join(str(number) for _, number in path),
+            shape=fingerprint([function for function, _ in here.path])[:8],
+            branch=".".join(str(number) for _, number in here.path),
+            variables=items.digests(callers_variables(here.variables)),
         )
         slot = calls.claim(round, wanted, set(call.nodes) - {START})
         self._round.slots.append(slot)

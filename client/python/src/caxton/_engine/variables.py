@@ -1,0 +1,51 @@
+"""Reads the variables of the user's code that makes a call, because they usually name its item."""
+
+import sys
+from collections.abc import Iterator
+from contextlib import suppress
+from types import FrameType
+from typing import Any, NamedTuple
+from uuid import UUID
+
+_LIBRARIES = {*sys.stdlib_module_names, "anyio", "caxton", "deepagents", "langsmith", "pydantic"}
+_ID_FIELDS = ("id", "key", "name", "email")
+_VARIABLES_MAX, _TEXT_MAX, _FIELDS_MAX, _NUMBER_MAX = 16, 200, 100, 10**30
+
+
+class Variable(NamedTuple):
+    name: str
+    value: str | int
+    is_argument: bool
+
+
+def callers_variables(inherited: tuple[Variable, ...]) -> tuple[Variable, ...]:
+    """Returns short texts and numbers, from the innermost function to the start of the task."""
+    found: dict[str, Variable] = {}
+    frame: FrameType | None = sys._getframe(1)
+    while frame and (module := str(frame.f_globals.get("__name__"))) != "asyncio.events":
+        package = module.partition(".")[0]
+        if package not in _LIBRARIES and not package.startswith(("langchain", "langgraph")):
+            code = frame.f_code
+            arguments = code.co_varnames[: code.co_argcount + code.co_kwonlyargcount]
+            for name, value in [*frame.f_locals.items()]:
+                for field, plain in _plain_values(name, value):
+                    found.setdefault(field, Variable(field, plain, name in arguments))
+        frame = frame.f_back
+    return (*found.values(), *(v for v in inherited if v.name not in found))[:_VARIABLES_MAX]
+
+
+def _plain_values(name: str, value: Any) -> Iterator[tuple[str, str | int]]:
+    if plain := _plain(value):
+        yield name, plain[0]
+        return
+    with suppress(Exception):  # Any object may be in a variable, and other threads may use it.
+        fields = value if type(value) is dict else object.__getattribute__(value, "__dict__")
+        for field, part in [*fields.items()] if len(fields) <= _FIELDS_MAX else ():
+            if str(field).lower().endswith(_ID_FIELDS) and (plain := _plain(part)):
+                yield f"{name}.{field}", plain[0]
+
+
+def _plain(value: Any) -> list[str | int]:
+    if type(value) is int and abs(value) < _NUMBER_MAX:
+        return [value]
+    return [str(value)] if type(value) in (str, UUID) and len(str(value)) <= _TEXT_MAX else []
