@@ -1,8 +1,10 @@
 """Calls are matched by their state and context, whatever those contain, and also in forks."""
 
 import asyncio
+import random
 import time
 import uuid
+import weakref
 from dataclasses import dataclass, field
 from datetime import date
 from decimal import Decimal
@@ -24,8 +26,10 @@ from test_langgraph_retries import Provider, retried
 from test_langgraph_serving import parallel
 
 from caxton import RunFailed, current_run
+from caxton._engine.variables import Variable
 from caxton.langgraph import serve_graph
 from caxton.langgraph._served.captures import Captures
+from caxton.langgraph._served.items import Items, digests
 
 pytestmark = pytest.mark.long
 
@@ -291,7 +295,7 @@ def test_threads_are_told_apart_by_their_arguments(app, way, late):
     def handle(customer):
         if customer == late and len(passes) == 1:
             return ""
-        time.sleep(0.3 * customers[:: 1 if len(passes) == 1 else -1].index(customer))
+        time.sleep(0.3 * (customers if len(passes) == 1 else ["bob", "cy", "ann"]).index(customer))
         headers = [customer]
 
         def refund(_=None):
@@ -314,3 +318,68 @@ def test_threads_are_told_apart_by_their_arguments(app, way, late):
         return {"items": results}
 
     assert approved(app, node)["items"] == paid == customers
+
+
+def test_a_random_argument_does_not_make_a_new_call(app):
+    provider = Provider()
+
+    async def sample(seed):
+        await pay()
+
+    @task
+    async def pay():
+        await provider("pay")
+
+    async def node(_):
+        await asyncio.gather(*(sample(random.getrandbits(60)) for _ in range(3)))
+        interrupt("Close?")
+
+    approved(app, node)
+    assert provider.calls == ["pay"] * 3
+
+
+def test_the_calls_of_one_task_keep_their_order_whatever_its_variables(app):
+    pages, delays = ["a", "b", ""], [1, 2, 3, 3, 2, 1]
+
+    @task
+    async def next_page():
+        return pages.pop(0)
+
+    async def fetch(delay):
+        return await next_page()
+
+    async def node(_):
+        found = []
+        while page := await fetch(delays.pop(0)):
+            found.append(page)
+        interrupt("Close?")
+        return {"items": found}
+
+    assert approved(app, node)["items"] == ["a", "b"]
+
+
+def test_only_the_variables_that_tell_concurrent_calls_apart_are_saved():
+    def add(caller, customer):
+        values = {"customer": customer, "region": "eu", "card_pin": str(caller)}
+        variables = digests(Variable(*each, True) for each in values.items())
+        return {place: len(saved) for place, saved in items.add(caller, caller, variables)}
+
+    items = Items({})
+    assert [add(0, "ann"), add(1, "bob"), add(2, "cy")] == [{}, {0: 1, 1: 1}, {2: 1}]
+
+
+def test_reading_a_nodes_variables_leaves_them_as_they_were(app):
+    @task
+    async def work():
+        return 1
+
+    async def node(_):
+        large, name = Provider(), "ann"
+        reference = weakref.ref(large)
+        await work()
+        del large
+        is_freed, own = reference() is None, locals()
+        await work()
+        return {"items": [is_freed, name, own["name"]]}
+
+    assert retried(app, node)["items"] == [True, "ann", "ann"]

@@ -68,8 +68,9 @@ class Program:
         self.kind = rng.choice([*CARRIERS])
         self.carrier = rng.choice(CARRIERS[self.kind])
         self.customers = ["ann", "bob", "cy", "di"][: rng.randint(2, 4)]
-        self.order = rng.choice(["gather", "set", "pool", "unpaid", "completed"])
-        # Only the caller's variables can name a customer that is in a context variable.
+        # Only the variables of concurrent callers can name a customer in a context variable.
+        orders = ["gather", "set", "pool", "completed"]
+        self.order = rng.choice(orders if self.carrier == "variable" else [*orders, "unpaid"])
         self.all_begin = self.carrier == "variable" or self.order == "unpaid" or rng.random() < 0.7
 
     async def work(self, customer):

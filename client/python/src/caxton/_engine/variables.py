@@ -3,12 +3,15 @@
 import sys
 from collections.abc import Iterator
 from contextlib import suppress
+from inspect import CO_OPTIMIZED
 from types import FrameType
 from typing import Any, NamedTuple
 from uuid import UUID
 
 _LIBRARIES = {*sys.stdlib_module_names, "anyio", "caxton", "deepagents", "langsmith", "pydantic"}
 _ID_FIELDS = ("id", "key", "name", "email")
+# The references of the frame, of a variable and of getrefcount. The user or a debugger has none.
+_UNSHARED = 3
 _VARIABLES_MAX, _TEXT_MAX, _FIELDS_MAX, _NUMBER_MAX = 16, 200, 100, 10**30
 
 
@@ -24,19 +27,31 @@ def callers_variables(inherited: tuple[Variable, ...]) -> tuple[Variable, ...]:
     frame: FrameType | None = sys._getframe(1)
     while frame and (module := str(frame.f_globals.get("__name__"))) != "asyncio.events":
         package = module.partition(".")[0]
-        if package not in _LIBRARIES and not package.startswith(("langchain", "langgraph")):
-            code = frame.f_code
+        is_library = package in _LIBRARIES or package.startswith(("langchain", "langgraph"))
+        if not is_library and (code := frame.f_code).co_flags & CO_OPTIMIZED:
             arguments = code.co_varnames[: code.co_argcount + code.co_kwonlyargcount]
-            for name, value in [*frame.f_locals.items()]:
+            for name, value in _locals(frame):
                 for field, plain in _plain_values(name, value):
                     found.setdefault(field, Variable(field, plain, name in arguments))
         frame = frame.f_back
     return (*found.values(), *(v for v in inherited if v.name not in found))[:_VARIABLES_MAX]
 
 
+def _locals(frame: FrameType) -> list[tuple[str, Any]]:
+    variables = frame.f_locals
+    found = [*variables.items()]
+    # Before Python 3.13 the frame keeps this copy, which would keep deleted objects alive.
+    if sys.version_info < (3, 13) and sys.getrefcount(variables) == _UNSHARED:
+        variables.clear()
+    return found
+
+
 def _plain_values(name: str, value: Any) -> Iterator[tuple[str, str | int]]:
     if plain := _plain(value):
         yield name, plain[0]
+        return
+    # A model gives its messages and tool calls new ids each time.
+    if type(value).__module__.startswith("langchain") or (type(value) is dict and "args" in value):
         return
     with suppress(Exception):  # Any object may be in a variable, and other threads may use it.
         fields = value if type(value) is dict else object.__getattribute__(value, "__dict__")

@@ -17,6 +17,7 @@ from caxton._runtime import Job, start_io
 from caxton.errors import FinalFailure, OperationFailed
 from caxton.langgraph._served.captures import Captures
 from caxton.langgraph._served.except_clauses import is_handling
+from caxton.langgraph._served.items import Digests, Items
 from caxton.langgraph._served.slots import Slot, Twins
 
 Notes = dict[str, Any]
@@ -80,14 +81,16 @@ class Calls:
             await before.wait()
         await self._save(number, batch)
 
-    def claim(self, round: int, call: Slot, nodes: set[str]) -> Slot:
+    def claim(self, round: int, call: Slot, nodes: set[str], variables: Digests) -> Slot:
         """Gives the call its place and number."""
         with self._lock:
             if round != self._round:
                 self._begin(round)
             kind, name = call.kind, call.name
-            if slot := self._match(call, nodes):
+            items = self._items[call.descriptions()[0]]
+            if slot := self._match(call, nodes, items.find(variables)):
                 self._free[name].remove(slot)
+                self._twins.matched(call, slot)
             # A RetryPolicy runs the calls again, but they keep their keys.
             if not slot or round > 1 or slot in self._retried:
                 place = slot.place if slot else self._next[name]
@@ -98,6 +101,8 @@ class Calls:
                     self.note(f"nodes/{name}/{place}", sorted(nodes))
                 if cause := self._handled_failure():
                     self.note(f"fallback/{kind}/{slot.number}", cause)
+            for place, differing in items.add(slot.place, call.caller, variables):
+                self.note(f"variables/{name}/{place}", differing)
             self.unclaimed.discard(f"call/{name}/{slot.place}")
             self.keep_failures()
             return slot
@@ -108,15 +113,16 @@ class Calls:
             return error.key if is_handling(error) else ""
         return ""
 
-    def _match(self, call: Slot, nodes: set[str]) -> Slot | None:
+    def _match(self, call: Slot, nodes: set[str], own: set[int] | None) -> Slot | None:
         """Tool calls with one name have equal arguments, and a model may give them new ids."""
         free, is_tool = self._free[call.name], call.kind == "tool"
-        slot = self._twins.choose(call, (s for s in free if is_tool or s.input == call.input))
+        slot = self._twins.choose(call, (s for s in free if is_tool or s.input == call.input), own)
         if slot and is_tool and slot.input == call.input:
             return slot
-        if self._twins.is_new_item(call):
+        if own == set():
             return None
-        if self._twins.is_swap(call, slot, bool(slot and self._is_used(slot))):
+        is_own = bool(slot and own and slot.place in own)
+        if not is_own and self._twins.is_swap(call, slot, bool(slot and self._is_used(slot))):
             raise FinalFailure(_REORDERED)
         if slot and is_tool:
             if slot.context != call.context and any(map(self._is_used, free)):
@@ -201,9 +207,13 @@ class Calls:
         self._free: dict[str, list[Slot]] = defaultdict(list)
         recorded = sorted(Slot(*v) for key, v in self.notes.items() if key.startswith("call/"))
         self._twins = Twins(recorded)
+        saved: dict[tuple[str, ...], dict[int, Digests]] = defaultdict(dict)
         for slot in recorded:
             self._add(slot)
             self._free[slot.name].append(slot)
+            if variables := self.notes.get(f"variables/{slot.name}/{slot.place}"):
+                saved[slot.descriptions()[0]][slot.place] = variables
+        self._items = defaultdict(lambda: Items({}), {k: Items(v) for k, v in saved.items()})
 
     def _add(self, slot: Slot) -> None:
         self.slots[slot.kind, slot.number] = slot

@@ -61,7 +61,7 @@ class Marks:
             batches = [each for each in saved.pending_writes or () if each[1] == _NOTES]
             for _, _, notes in sorted(batches, key=lambda each: -int(each[0].partition("+")[2])):
                 for key, value in notes.items():
-                    if key.startswith("call/"):
+                    if key.startswith(("call/", "variables/")):
                         self._inherited.setdefault(notes["node"], {}).setdefault(key, value)
 
     def calls(self, node: Node, task: hooks.Task) -> Calls:

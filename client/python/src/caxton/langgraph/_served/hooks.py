@@ -5,6 +5,7 @@ Outside a served graph, the wrappers only pass the call on.
 """
 
 import asyncio
+import threading
 from collections.abc import Awaitable, Callable, Sequence
 from concurrent.futures import Future
 from contextlib import ExitStack
@@ -70,6 +71,7 @@ class Call(NamedTuple):
     kind: str
     name: object
     input: Any
+    caller: object
     # Its code, and the other objects from which that can learn what it works on.
     captured: tuple[Any, ...]
     context: Any = None
@@ -90,6 +92,8 @@ class Host(Protocol):
 
 
 host: ContextVar[Host | None] = ContextVar("caxton_graph", default=None)
+# The task or thread that has invoked a ToolNode, whose tools run in further ones.
+_tools_caller: ContextVar[object] = ContextVar("caxton_tools_caller", default=None)
 
 
 @cache
@@ -144,8 +148,13 @@ def _on_thread(hook: Callable[..., Awaitable[Any]]) -> Callable[..., Any]:
     return blocking(call)
 
 
+def _caller() -> object:
+    return asyncio.current_task() if asyncio._get_running_loop() else threading.get_ident()
+
+
 def _start_tools(_: Host, plain: Callable[..., Any], *args: Any) -> Any:
     pass_on_variables()
+    _tools_caller.set(_caller())
     return plain(*args)
 
 
@@ -158,7 +167,9 @@ async def _run_tool(
     code = node.tools_by_name.get(name), node._wrap_tool_call, node._awrap_tool_call
     captured = *code, state, _last_request(state), runtime.context, *_settings(runtime.config)
     injected = _injected(node._injected_args.get(name), state, runtime.context)
-    described = Call("tool", [name, call["args"]], call["id"], captured, injected)
+    described = Call(
+        "tool", [name, call["args"]], call["id"], _tools_caller.get(), captured, injected
+    )
     return await served.run_tool(call, described, lambda: plain(node, call, *args))
 
 
@@ -207,7 +218,7 @@ def _start_graph(
         nodes = sorted(options["nodes"])
         captured = tuple(options["nodes"].values()), context, *_settings(config)
         number = served.start_subgraph(
-            Call("graph", None, [nodes, input], captured, context, nodes)
+            Call("graph", None, [nodes, input], _caller(), captured, context, nodes)
         )
         loop._caxton_number = number
         changes = {_SCRATCHPAD: replace(scratchpad, subgraph_counter=lambda: number)}
@@ -284,7 +295,7 @@ async def _run(
 
         is_async = hasattr(loop, "__aenter__") and bool(asyncio._get_running_loop())
         name = getattr(function, "__name__", "")
-        return served.call(Call("task", name, input, (function,)), start, is_async)
+        return served.call(Call("task", name, input, _caller(), (function,)), start, is_async)
 
     async def execute(writer: Callable[[Any], None]) -> Any:
         def write(value: Any) -> None:

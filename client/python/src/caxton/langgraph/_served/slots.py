@@ -4,8 +4,6 @@ from collections import Counter, defaultdict
 from collections.abc import Iterable
 from typing import NamedTuple
 
-from caxton.langgraph._served.items import Items
-
 
 class Slot(NamedTuple):
     kind: str
@@ -25,8 +23,6 @@ class Slot(NamedTuple):
     # Digests of the functions, and of the numbers, of the asyncio tasks that lead to the call.
     shape: str = ""
     branch: str = ""
-    # Digests of the names and values of the caller's variables.
-    variables: str = ""
 
     def position(self) -> object:
         return [self.within, self.place] if self.within else self.place
@@ -48,38 +44,14 @@ class Twins:
         # The workers of a pool take their items in a fixed order, but not in fixed turns.
         self._pooled = {full for (full, _, _), count in repeats.items() if count > 1}
         groups: dict[tuple[str, str], list[Slot]] = defaultdict(list)
-        equal: dict[tuple[str, ...], list[Slot]] = defaultdict(list)
         for slot in recorded:
             groups[slot.kind, slot.shape].append(slot)
-            equal[slot.descriptions()[0]].append(slot)
-        self._items = {
-            request: Items({slot.place: slot.variables for slot in twins})
-            for request, twins in equal.items()
-            if len(twins) > 1
-        }
-        self._concurrent = {
-            request
-            for request, twins in equal.items()
-            if len({(slot.caller, slot.branch) for slot in twins}) > 1 or twins[0].kind == "tool"
-        }
-        self._counts = {request: len(twins) for request, twins in equal.items()}
-        self._alike = Counter(slot.descriptions()[-1] for slot in recorded)
         self._named = {key for key, group in groups.items() if _inputs_name_items(group)}
 
-    def is_new_item(self, call: Slot) -> bool:
-        """Whether it overtakes the recorded calls of other items, having been too late before."""
-        request, _, full = call.descriptions()
-        is_known = 0 < self._alike[full] < self._counts.get(request, 0)
-        return request in self._concurrent and not is_known and self._places(call) == set()
-
-    def _places(self, call: Slot) -> set[int] | None:
-        items = self._items.get(call.descriptions()[0])
-        return items.find(call.variables) if items else None
-
-    def choose(self, call: Slot, candidates: Iterable[Slot]) -> Slot | None:
+    def choose(self, call: Slot, candidates: Iterable[Slot], own: set[int] | None) -> Slot | None:
+        """`own` has the places of the calls that were made for the same item."""
         best: Slot | None = None
         highest: tuple[bool, ...] = ()
-        own = self._places(call)
         by_order = bool(own) or call.descriptions()[-1] in self._pooled
         for slot in candidates:
             context, captured = slot.context == call.context, slot.captured == call.captured
@@ -90,9 +62,10 @@ class Twins:
                 best, highest = slot, likeness
             if all(likeness):
                 break
-        if best and not self.is_new_item(call):
-            self._renamed.setdefault((call.name, call.captured), best.captured)
         return best
+
+    def matched(self, call: Slot, slot: Slot) -> None:
+        self._renamed.setdefault((call.name, call.captured), slot.captured)
 
     def as_recorded(self, call: Slot) -> Slot:
         """Calls that capture the same values are recorded alike, even if those have changed."""
@@ -106,8 +79,6 @@ class Twins:
         if not slot or not is_used or own == recorded:
             return False
         self._taken |= recorded - own
-        if slot.place in (self._places(call) or ()):
-            return False
         is_sibling = slot.shape == call.shape and slot.branch != call.branch
         return is_sibling and (slot.kind, slot.shape) not in self._named
 
