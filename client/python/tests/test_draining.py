@@ -1,6 +1,7 @@
 """A stopping worker gives its grace period to the calls of suspended runs."""
 
 import asyncio
+import math
 import threading
 
 from caxton import Run
@@ -46,3 +47,34 @@ async def test_a_suspension_in_flight_is_recalled(app, monkeypatch):
     async with app.worker():
         await handle.result(timeout=10)
     assert len(calls) == 1
+
+
+async def test_a_racing_step_finishes_when_a_held_effect_releases_the_run(app):
+    begun, calls, passes = threading.Event(), [], []
+
+    @app.task
+    async def agent(run: Run):
+        passes.append(unwound := asyncio.Event())
+
+        async def search():
+            calls.append("search")
+            begun.set()
+            await unwound.wait()
+            await asyncio.sleep(0.2)
+
+        try:
+            step = await run.start_step("search", search)
+            while len(passes) == 1 and run._live._host.stops_at() == math.inf:
+                await asyncio.sleep(0.01)
+            effect = await run.start_effect("pay", lambda _: None, hold_for="ops")
+            await run.any("first", step, effect)
+        finally:
+            unwound.set()
+        await step.result()
+
+    async with app.worker():
+        handle = await agent.submit()
+        assert await asyncio.to_thread(begun.wait, 30)
+    async with app.worker():
+        await handle.result(timeout=30)
+    assert (len(passes), calls) == (2, ["search"])

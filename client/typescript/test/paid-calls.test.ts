@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { test } from "node:test";
+import { setTimeout } from "node:timers/promises";
 import {
   App,
   isTransient,
@@ -14,6 +15,7 @@ import { testServer } from "caxton-sdk/testing";
 import { z } from "zod";
 import { Tries } from "../dist/engine/tries.js";
 import { cases, gate, untilSuspended } from "./serving.js";
+import { until } from "./until.js";
 
 const rejection = (status: number, headers = {}) =>
   Object.assign(new Error("rejected"), { status, headers });
@@ -177,6 +179,41 @@ cases(0, {
     await Promise.all([worker.stop(), handle.signal("paid", 7)]);
     assert.equal(await handle.result({ timeout: 0 }), 7);
   },
+});
+
+test("a racing step finishes when a held effect releases the run", async (t) => {
+  const server = await testServer(t);
+  const [app, begun, stopping] = [new App(), gate(), gate()];
+  let [passes, calls] = [0, 0];
+  const f = app.task("f", async (run) => {
+    const unwound = gate();
+    passes++;
+    const step = await run.startStep("search", async () => {
+      calls++;
+      begun.open();
+      await unwound.opened;
+      await setTimeout(200);
+    });
+    try {
+      await Promise.all([
+        run.any("first", [step, await run.startSleep("limit", "1h")]),
+        stopping.opened.then(() => run.effect("pay", () => 1, { holdFor: "ops" })),
+        stopping.opened.then(() => passes > 1 && unwound.open()),
+      ]);
+    } finally {
+      unwound.open();
+    }
+  });
+  const worker = await server.serve(app);
+  const handle = await f.submit();
+  await begun.opened;
+  const stopped = worker.stop();
+  await until(async () => JSON.stringify(await server.http("agents/list", {})).includes("DRAIN"));
+  stopping.open();
+  await stopped;
+  await server.serve(app);
+  await handle.result({ timeout: "30s" });
+  assert.deepEqual([passes, calls], [2, 1]);
 });
 
 test("generated defaults are the same in every pass", async (t) => {
