@@ -70,6 +70,7 @@ async def test_a_racing_step_finishes_when_a_held_effect_releases_the_run(app):
             await run.any("first", step, effect)
         finally:
             unwound.set()
+            await asyncio.sleep(0.05)
         await step.result()
 
     async with app.worker():

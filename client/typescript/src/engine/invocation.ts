@@ -154,12 +154,7 @@ export class Invocation {
       return undefined;
     for (const waiter of scope.waiters) if (waiter.operation?.isLocal === false) waiter.wake();
     this.scheduler.advance(scope);
-    // The next worker continues the races, so their steps get the grace period too.
-    const handsOver = !scope.owner && this.ended.done && this.host.stopsAt < Infinity;
-    for (const operation of scope.running) {
-      if (handsOver) operation.racing = false;
-      else if (operation.racing) operation.stop();
-    }
+    for (const operation of scope.running) if (operation.racing) operation.stop();
     // No replay follows a handler's result, so nothing needs the steps that lost its races.
     const completed = !scope.owner && this.outcome instanceof Buffer;
     const needed = [...scope.running].filter(

@@ -119,6 +119,8 @@ export class Scheduler {
   /** Ends the attempt. The steps and effects that are running finish and record first. */
   fail(error: Error): void {
     this.ended.set(error);
+    // The next worker continues the races, so their steps get the grace period too.
+    if (this.host.stopsAt < Infinity) for (const each of this.root.running) each.racing = false;
     this.root.wakeAll();
     this.advance();
   }

@@ -171,12 +171,8 @@ class Invocation:
             return
         with self.lock:
             running = list(scope.running)
-            # The next worker continues the races, so their steps get the grace period too.
-            hands_over = not scope.owner and self.ended.done and self._host.stops_at() < math.inf
             for operation in running:
-                if operation.racing and hands_over:
-                    operation.racing = False
-                elif operation.racing:
+                if operation.racing:
                     operation.abandon()
         for operation in running:
             await self.until(scope, operation.ended)

@@ -101,6 +101,9 @@ class Scheduler:
         """Ends the attempt. The steps and effects that are running finish and record first."""
         with self.lock:
             self.ended.fail(error)
+            # The next worker continues the races, so their steps get the grace period too.
+            for operation in self.root.running if self._host.stops_at() < math.inf else ():
+                operation.racing = False
             self.root.wake_all()
             self.advance()
 
