@@ -2,6 +2,7 @@
 
 import asyncio
 import random
+import sys
 import time
 import uuid
 import weakref
@@ -27,6 +28,7 @@ from test_langgraph_serving import parallel
 
 from caxton import RunFailed, current_run
 from caxton._engine.variables import Variable
+from caxton._protocol import pb
 from caxton.langgraph import serve_graph
 from caxton.langgraph._served.captures import Captures
 from caxton.langgraph._served.items import Items, digests
@@ -350,7 +352,7 @@ def test_the_calls_of_one_task_keep_their_order_whatever_its_variables(app):
 
     async def node(_):
         found = []
-        while page := await fetch(delays.pop(0)):
+        while page := await asyncio.wait_for(fetch(delays.pop(0)), 30):
             found.append(page)
         interrupt("Close?")
         return {"items": found}
@@ -374,12 +376,41 @@ def test_reading_a_nodes_variables_leaves_them_as_they_were(app):
         return 1
 
     async def node(_):
-        large, name = Provider(), "ann"
+        large, name, _message = Provider(), "ann", pb.RunItem()
+        exec("answer = 42")
         reference = weakref.ref(large)
         await work()
         del large
         is_freed, own = reference() is None, locals()
         await work()
-        return {"items": [is_freed, name, own["name"]]}
+        return {
+            "items": [
+                is_freed,
+                name,
+                own["name"],
+                own.get("answer", 42 * (sys.version_info >= (3, 13))),
+            ]
+        }
 
-    assert retried(app, node)["items"] == [True, "ann", "ann"]
+    assert retried(app, node)["items"] == [True, "ann", "ann", 42]
+
+
+@pytest.mark.parametrize("customers", [[7, 7, 8, 9, 7], [7, 8, 9, 7, 8], [5, 6, 7, 8, 9]])
+def test_a_fixed_order_survives_repeated_items_and_a_random_argument(app, customers):
+    provider, seen = Provider(), []
+    regions = iter("abcdebcdea" if len({*customers}) == 5 else "a" * 10)
+
+    @task
+    async def voucher():
+        await provider("pay")
+        return uuid.uuid4().hex
+
+    async def handle(customer, region):
+        return await voucher()
+
+    async def node(_):
+        seen.append(await asyncio.gather(*map(handle, customers, regions)))
+        interrupt("Send these?")
+
+    approved(app, node)
+    assert (len(provider.calls), seen[1]) == (5, seen[0])

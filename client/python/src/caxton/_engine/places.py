@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 import asyncio
+import sys
 import threading
 import zlib
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass, field
+from itertools import islice
+from traceback import walk_stack
 from types import FrameType, MappingProxyType
 from typing import NamedTuple
 
@@ -16,7 +19,7 @@ from caxton._engine.branches import Branch
 from caxton._engine.variables import Variable, callers_variables
 
 _LIBRARIES = {"asyncio", "concurrent", "anyio", "caxton", "langgraph", "langchain_core"}
-_PATH_MAX = 16
+_PATH_MAX, _WAIT_FOR_FRAMES = 16, 6
 
 
 @dataclass(eq=False)
@@ -90,9 +93,17 @@ def fork(function: str) -> Place:
     path, started, variables = here.path, here.started, here.variables
     if branch:
         number, variables = started.get(function, 0), callers_variables(variables)
-        path, started = (*path, (function, number))[-_PATH_MAX:], {**started, function: number + 1}
+        if not _is_in_wait_for():
+            path = (*path, (function, number))[-_PATH_MAX:]
+            started = {**started, function: number + 1}
     place.set(Place(after, enclosing=here.enclosing, branch=branch, path=path, variables=variables))
     return here._replace(tasks=here.tasks + 1, started=started)
+
+
+def _is_in_wait_for() -> bool:
+    """Before Python 3.12 it starts a task, which only continues the work of its caller."""
+    frames = islice(walk_stack(sys._getframe(2)), _WAIT_FOR_FRAMES)
+    return any(frame.f_code is asyncio.wait_for.__code__ for frame, _ in frames)
 
 
 def fork_thread() -> Place:

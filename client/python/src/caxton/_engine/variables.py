@@ -42,7 +42,9 @@ def _locals(frame: FrameType) -> list[tuple[str, Any]]:
     found = [*variables.items()]
     # Before Python 3.13 the frame keeps this copy, which would keep deleted objects alive.
     if sys.version_info < (3, 13) and sys.getrefcount(variables) == _UNSHARED:
-        variables.clear()
+        code = frame.f_code
+        for name in (*code.co_varnames, *code.co_cellvars, *code.co_freevars):
+            variables.pop(name, None)
     return found
 
 
@@ -51,7 +53,9 @@ def _plain_values(name: str, value: Any) -> Iterator[tuple[str, str | int]]:
         yield name, plain[0]
         return
     # A model gives its messages and tool calls new ids each time.
-    if type(value).__module__.startswith("langchain") or (type(value) is dict and "args" in value):
+    if str(type(value).__module__).startswith("langchain") or (
+        type(value) is dict and "args" in value
+    ):
         return
     with suppress(Exception):  # Any object may be in a variable, and other threads may use it.
         fields = value if type(value) is dict else object.__getattribute__(value, "__dict__")

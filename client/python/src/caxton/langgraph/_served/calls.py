@@ -81,7 +81,9 @@ class Calls:
             await before.wait()
         await self._save(number, batch)
 
-    def claim(self, round: int, call: Slot, nodes: set[str], variables: Digests) -> Slot:
+    def claim(
+        self, round: int, call: Slot, nodes: set[str], caller: object, variables: Digests
+    ) -> Slot:
         """Gives the call its place and number."""
         with self._lock:
             if round != self._round:
@@ -101,7 +103,7 @@ class Calls:
                     self.note(f"nodes/{name}/{place}", sorted(nodes))
                 if cause := self._handled_failure():
                     self.note(f"fallback/{kind}/{slot.number}", cause)
-            for place, differing in items.add(slot.place, call.caller, variables):
+            for place, differing in items.add(slot.place, caller, variables):
                 self.note(f"variables/{name}/{place}", differing)
             self.unclaimed.discard(f"call/{name}/{slot.place}")
             self.keep_failures()

@@ -24,7 +24,7 @@ from langgraph.checkpoint.base import Checkpoint
 from langgraph.constants import TAG_HIDDEN
 from langgraph.types import interrupt
 
-from caxton._engine.places import pass_on_variables
+from caxton._engine.places import pass_on_variables, place
 from caxton._log import log
 from caxton._runtime import blocking
 
@@ -149,7 +149,7 @@ def _on_thread(hook: Callable[..., Awaitable[Any]]) -> Callable[..., Any]:
 
 
 def _caller() -> object:
-    return asyncio.current_task() if asyncio._get_running_loop() else threading.get_ident()
+    return place.get().path, threading.get_ident()
 
 
 def _start_tools(_: Host, plain: Callable[..., Any], *args: Any) -> Any:

@@ -12,8 +12,10 @@ from caxton.langgraph._served.identity import fingerprint
 _SKIPPED = re.compile(
     r"worker|pass(word|wd|code|phrase)|pwd|secret|token|api_?key|auth|card|cv[cv]|ssn|pin|otp"
 )
-# The marks of an argument and of a number.
-_ARGUMENT, _NUMBER = "!", "#"
+# Such a number may only count the items in the order of their arrival.
+_COUNTS = re.compile(r"(.*_)?(.?|idx|index|pos|position|count|rank)")
+# The marks of an argument and of such a number.
+_ARGUMENT, _INDEX = "!", "#"
 # The digests of values, by those of their names.
 Digests = dict[str, str]
 
@@ -22,7 +24,8 @@ def digests(variables: Iterable[Variable]) -> Digests:
     found = {}
     for name, value, is_argument in variables:
         if not any(map(_SKIPPED.fullmatch, re.split(r"\.|(?<!api)_", name.lower()))):
-            marks = _ARGUMENT * is_argument + _NUMBER * (type(value) is int)
+            is_index = type(value) is int and bool(_COUNTS.fullmatch(name))
+            marks = _ARGUMENT * is_argument + _INDEX * is_index
             found[marks + fingerprint(name)[:4]] = fingerprint(value)[:8]
     return found
 
@@ -40,13 +43,16 @@ class Items:
         self._ranks = [[*names] for _, names in groupby(telling, self._rank)]
         # The variables that have had a recorded value again.
         self._lasting: set[str] = set()
-        self._saved, self._callers = set(recorded), set[int]()
-        self._unsaved: dict[int, Digests] = {}
-        self._first: Digests | None = None
+        self._saved, self._differing, self._callers = (
+            dict(recorded),
+            set(self._places),
+            set[object](),
+        )
+        # The variables of this execution's calls, by place.
+        self._calls: dict[int, Digests] = {}
 
     def _rank(self, name: str) -> tuple[int, bool]:
-        """Many numbers only count the items."""
-        return -len(self._places[name]), _NUMBER in name
+        return -len(self._places[name]), _INDEX in name
 
     def find(self, variables: Digests) -> set[int] | None:
         """Returns the places of the item's calls, which a new item lacks, or None if unknown."""
@@ -59,15 +65,16 @@ class Items:
                 return set()
         return None
 
-    def add(self, place: int, caller: int, variables: Digests) -> Iterator[tuple[int, Digests]]:
+    def add(self, place: int, caller: object, variables: Digests) -> Iterator[tuple[int, Digests]]:
         """Yields what to save: the variables that differ, once there are several callers."""
-        first = self._first = variables if self._first is None else self._first
+        before = len(self._differing), len(self._callers) > 1
+        first = next(iter(self._calls.values()), variables)
+        self._differing.update(n for n in variables if first.get(n) != variables[n])
         self._callers.add(caller)
-        if place not in self._saved:
-            self._unsaved[place] = variables
-        while self._unsaved and len(self._callers) > 1:
-            place, own = self._unsaved.popitem()
-            other = variables if own is first else first
-            self._saved.add(place)
-            if differing := {n: value for n, value in own.items() if other.get(n) != value}:
-                yield place, differing
+        self._calls[place] = variables
+        if len(self._callers) > 1:
+            for each in [place] if before == (len(self._differing), True) else [*self._calls]:
+                own, saved = self._calls[each], self._saved.get(each, {})
+                if new := {n: own[n] for n in (own.keys() & self._differing) - saved.keys()}:
+                    self._saved[each] = saved | new
+                    yield each, saved | new

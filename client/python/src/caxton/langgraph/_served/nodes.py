@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import asyncio
 import itertools
+import threading
 import time
 from collections import Counter, defaultdict
 from collections.abc import Iterator
@@ -45,7 +46,7 @@ class Round(KeySpace):
         self.rounds = number
         self.slots: list[Slot] = []
         # Numbers the tasks and threads that make calls, for each step or effect around them.
-        self.callers: dict[tuple[str, bool], dict[object, int]] = defaultdict(
+        self.callers: dict[str, dict[object, int]] = defaultdict(
             lambda: defaultdict(itertools.count().__next__)
         )
         self.interrupt_counts: Counter[str] = Counter()
@@ -132,8 +133,9 @@ class Node:
         kind, calls, here = call.kind, self.owner.calls, places.place.get()
         round = self.owner.round().rounds - self.owner.first_round + 1
         name = fingerprint(self.key, kind, [call.name, within] if within else call.name)[:16]
-        # The tools' callers arrive in any order, so they must not shift the others' numbers.
-        caller = self._round.callers[within, kind == "tool"][call.caller]
+        own = asyncio.current_task() if asyncio._get_running_loop() else threading.get_ident()
+        # The threads of parallel tools arrive in any order, so they must not shift the numbers.
+        caller = 0 if kind == "tool" else self._round.callers[within][own]
         wanted = Slot(kind, name, 0, 0, fingerprint(call.input)[:16], caller, within)._replace(
             context="" if call.context is None else outline(call.context),
             captured=calls.captures.digest(call.captured),
@@ -141,7 +143,7 @@ class Node:
             branch=".".join(str(number) for _, number in here.path),
         )
         variables = items.digests(callers_variables(here.variables))
-        slot = calls.claim(round, wanted, set(call.nodes) - {START}, variables)
+        slot = calls.claim(round, wanted, set(call.nodes) - {START}, call.caller, variables)
         self._round.slots.append(slot)
         if self._is_in_middleware():
             self._middleware_calls.add(slot)
