@@ -7,7 +7,7 @@ import time
 import uuid
 import weakref
 from dataclasses import dataclass, field
-from datetime import date
+from datetime import date, datetime
 from decimal import Decimal
 from pathlib import Path
 from typing import TypedDict
@@ -414,3 +414,34 @@ def test_a_fixed_order_survives_repeated_items_and_a_random_argument(app, custom
 
     approved(app, node)
     assert (len(provider.calls), seen[1]) == (5, seen[0])
+
+
+@pytest.mark.parametrize("late", ["", "cy"])
+@pytest.mark.parametrize(
+    ("extra", "order"), [("time", "reversed"), ("time", "fixed"), ("id", "fixed"), ("", "fixed")]
+)
+def test_changed_inputs_keep_their_results_in_another_order(app, extra, order, late):
+    provider, passes, customers = Provider(), [], ["ann", "bob", "cy"]
+
+    async def reply(state):
+        await provider(customer := state["items"][0])
+        return {"items": [customer]}
+
+    graph = parallel(reply=reply).compile()
+
+    async def handle(customer):
+        if customer == late and len(passes) == 1:
+            return customer, ""
+        await asyncio.sleep(0.3 * customers[:: 1 if len(passes) == 1 else -1].index(customer))
+        note = {"time": f"It is {datetime.now()}.", "id": uuid.uuid4().hex}.get(extra, "")
+        return customer, (await graph.ainvoke({"items": [customer, note]}))["items"][-1]
+
+    async def node(_):
+        passes.append(1)
+        todo = customers[:: -1 if order == "reversed" and len(passes) > 1 and not late else 1]
+        results = await asyncio.gather(*map(handle, todo))
+        interrupt("Send these?")
+        return {"items": sorted(results)}
+
+    assert approved(app, node)["items"] == [[each, each] for each in customers]
+    assert provider.calls == customers

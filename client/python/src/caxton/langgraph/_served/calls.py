@@ -133,11 +133,18 @@ class Calls:
         return slot or self._match_changed_input(call, nodes)
 
     def _match_changed_input(self, call: Slot, nodes: set[str]) -> Slot | None:
-        """An input may contain the time."""
+        """An input may contain the time, a random id or the result of an unrecorded call."""
         name, input, caller, free = call.name, call.input, call.caller, self._free[call.name]
         if self._lent.get((name, input), caller) != caller:
             raise FinalFailure(_REORDERED)
-        own = [s for s in free if s.caller == caller and not self._lost_its_cause("fallback", s)]
+        usable = [each for each in free if not self._lost_its_cause("fallback", each)]
+        if call.timeless and (same := [s for s in usable if s.timeless == call.timeless]):
+            own = [self._twins.choose(call, same, None) or same[0]]
+        elif call.branch and (name, call.shape) in self._shapes:
+            # Tasks start in a fixed order more often than they reach their calls in one.
+            own = [s for s in usable if s.shape == call.shape and s.branch == call.branch]
+        else:
+            own = [s for s in usable if s.caller == caller]
         for slot in own:
             # It may have been a fallback too, so only its keys are safe to take.
             if self._lost_its_cause("after", slot):
@@ -208,7 +215,7 @@ class Calls:
         self._next: Counter[str] = Counter()
         self._free: dict[str, list[Slot]] = defaultdict(list)
         recorded = sorted(Slot(*v) for key, v in self.notes.items() if key.startswith("call/"))
-        self._twins = Twins(recorded)
+        self._twins, self._shapes = Twins(recorded), {(s.name, s.shape) for s in recorded}
         saved: dict[tuple[str, ...], dict[int, Digests]] = defaultdict(dict)
         for slot in recorded:
             self._add(slot)

@@ -30,6 +30,14 @@ def fingerprint(*parts: object) -> str:
         return ""
 
 
+def timeless(value: object) -> str:
+    """Digests a value that contains the current time without that. Others have no such digest."""
+    with suppress(ValueError, RecursionError):
+        if (stripped := without_now(text := canonical(value))) != text:
+            return digest(stripped.encode())
+    return ""
+
+
 def canonical(value: Any) -> str:
     """Omits addresses, the order of sets and the ids of messages, and consumes no iterator."""
     if isinstance(value, str | int | float | None):

@@ -30,7 +30,7 @@ from caxton._engine.variables import callers_variables
 from caxton.langgraph._served import items
 from caxton.langgraph._served.calls import Calls
 from caxton.langgraph._served.hooks import Call, Task, subgraph_number
-from caxton.langgraph._served.identity import fingerprint, outline
+from caxton.langgraph._served.identity import fingerprint, outline, timeless
 from caxton.langgraph._served.loops import Variables
 from caxton.langgraph._served.slots import Slot
 from caxton.langgraph._served.task_order import TaskOrder
@@ -141,6 +141,7 @@ class Node:
             captured=calls.captures.digest(call.captured),
             shape=fingerprint([function for function, _ in here.path])[:8],
             branch=".".join(str(number) for _, number in here.path),
+            timeless="" if kind == "tool" else timeless(call.input)[:16],
         )
         variables = items.digests(callers_variables(here.variables))
         slot = calls.claim(round, wanted, set(call.nodes) - {START}, call.caller, variables)

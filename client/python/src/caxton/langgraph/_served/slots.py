@@ -23,6 +23,8 @@ class Slot(NamedTuple):
     # Digests of the functions, and of the numbers, of the asyncio tasks that lead to the call.
     shape: str = ""
     branch: str = ""
+    # A digest of the input without the current time, if it contains that.
+    timeless: str = ""
 
     def position(self) -> object:
         return [self.within, self.place] if self.within else self.place
