@@ -445,3 +445,43 @@ def test_changed_inputs_keep_their_results_in_another_order(app, extra, order, l
 
     assert approved(app, node)["items"] == [[each, each] for each in customers]
     assert provider.calls == customers
+
+
+def test_a_skipped_batch_of_tasks_does_not_shift_the_next(app):
+    provider, cache = Provider(), []
+
+    @task
+    async def pay(customer, request_id):
+        await provider(customer)
+        return customer
+
+    async def limited(work, *arguments):
+        return await work(*arguments)
+
+    async def node(_):
+        if not cache:
+            cache.append(await asyncio.gather(limited(asyncio.sleep, 0)))
+        paid = await asyncio.gather(*(limited(pay, each, uuid.uuid4()) for each in "abc"))
+        interrupt("Close?")
+        return {"items": paid}
+
+    assert approved(app, node)["items"] == sorted(provider.calls) == [*"abc"]
+
+
+def test_a_further_call_with_the_time_does_not_take_that_of_a_sibling(app):
+    passes = []
+
+    async def handle(customer, seconds, calls):
+        async def check(at):
+            return customer
+
+        await asyncio.sleep(seconds)
+        return [await task(check)(datetime.now()) for _ in range(calls)]
+
+    async def node(_):
+        passes.append(1)
+        found = await asyncio.gather(handle("ann", 0, len(passes)), handle("bob", 0.7, 1))
+        interrupt("Close?")
+        return {"items": found}
+
+    assert approved(app, node)["items"] == [["ann", "ann"], ["bob"]]

@@ -8,7 +8,9 @@ import itertools
 import math
 import threading
 import time
+import weakref
 from collections.abc import Callable, Iterator
+from typing import Any
 
 from caxton._runtime import Promise
 
@@ -63,6 +65,7 @@ class Branch:
     def __init__(self, parent: Branch | None) -> None:
         self.parent, self.number = parent, next(_numbers)
         self.begun = time.monotonic()
+        self.task: weakref.ref[asyncio.Task[Any]] | None = None
         # What it and its descendants wait for, each with the branch that waits.
         self._waits: set[tuple[Wait, Branch]] = set()
         # The waits that it has given up on, each with the moment.
@@ -75,6 +78,9 @@ class Branch:
         while branch:
             yield branch
             branch = branch.parent
+
+    def has_ended(self) -> bool:
+        return bool(self.task) and (not (task := self.task and self.task()) or task.done())
 
     def root(self) -> Branch:
         """Stands for one execution of a node of the outermost graph."""

@@ -152,7 +152,8 @@ def _create_task(loop: Any, plain: Any, coro: Any, **options: Any) -> Any:
     if not (activity := current_activity.get()):
         return plain(coro, **options)
     number = activity.task_count = activity.task_count + 1
-    parent, site = fork(getattr(coro, "__qualname__", "")), branch_site.set(call_site())
+    origin = call_site()
+    parent, site = fork(getattr(coro, "__qualname__", ""), origin), branch_site.set(origin)
     try:
         if not loop.get_task_factory():
             kind = NodeTask if parent.branch else NumberedTask

@@ -72,8 +72,8 @@ class Place(NamedTuple):
     branch: Branch | None = None
     # The function and number of each task that leads here from the start of that node.
     path: tuple[tuple[str, int], ...] = ()
-    # How many tasks this one has started there, by function. Skipped work starts other functions.
-    started: Mapping[str, int] = MappingProxyType({})
+    # For each function, how many tasks this one has started there, and the last one and its site.
+    started: Mapping[str, tuple[int, int, Branch]] = MappingProxyType({})
     # The variables of the code in that node which has started this task.
     variables: tuple[Variable, ...] = ()
 
@@ -86,16 +86,19 @@ def _digest(text: str) -> str:
     return f"{zlib.crc32(text.encode()):08x}"
 
 
-def fork(function: str) -> Place:
+def fork(function: str, site: int) -> Place:
     """Moves to the place of a new task, and returns that at which its parent continues."""
     here = place.get()
     after, branch = _digest(f"{here.after} {here.tasks}"), here.branch and Branch(here.branch)
     path, started, variables = here.path, here.started, here.variables
     if branch:
-        number, variables = started.get(function, 0), callers_variables(variables)
+        variables = callers_variables(variables)
         if not _is_in_wait_for():
+            number, earlier_site, earlier = started.get(function, (0, site, branch))
+            # A finished batch of tasks may be skipped next time, so it must not shift this one.
+            number = 0 if earlier_site != site and earlier.has_ended() else number
             path = (*path, (function, number))[-_PATH_MAX:]
-            started = {**started, function: number + 1}
+            started = {**started, function: (number + 1, site, branch)}
     place.set(Place(after, enclosing=here.enclosing, branch=branch, path=path, variables=variables))
     return here._replace(tasks=here.tasks + 1, started=started)
 

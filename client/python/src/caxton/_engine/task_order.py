@@ -6,6 +6,7 @@ normally depends on memory addresses.
 
 import asyncio
 import sys
+import weakref
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 
@@ -34,6 +35,8 @@ class NodeTask(NumberedTask):
     def __init__(self, *args: Any, **options: Any) -> None:
         self._branch = place.get().branch
         super().__init__(*args, **options)
+        if self._branch:
+            self._branch.task = weakref.ref(self)
 
     def done(self) -> bool:
         if not (done := super().done()):

@@ -137,14 +137,9 @@ class Calls:
         name, input, caller, free = call.name, call.input, call.caller, self._free[call.name]
         if self._lent.get((name, input), caller) != caller:
             raise FinalFailure(_REORDERED)
-        usable = [each for each in free if not self._lost_its_cause("fallback", each)]
-        if call.timeless and (same := [s for s in usable if s.timeless == call.timeless]):
-            own = [self._twins.choose(call, same, None) or same[0]]
-        elif call.branch and (name, call.shape) in self._shapes:
-            # Tasks start in a fixed order more often than they reach their calls in one.
-            own = [s for s in usable if s.shape == call.shape and s.branch == call.branch]
-        else:
-            own = [s for s in usable if s.caller == caller]
+        own = [
+            s for s in self._twins.earlier(call, free) if not self._lost_its_cause("fallback", s)
+        ]
         for slot in own:
             # It may have been a fallback too, so only its keys are safe to take.
             if self._lost_its_cause("after", slot):
@@ -215,7 +210,7 @@ class Calls:
         self._next: Counter[str] = Counter()
         self._free: dict[str, list[Slot]] = defaultdict(list)
         recorded = sorted(Slot(*v) for key, v in self.notes.items() if key.startswith("call/"))
-        self._twins, self._shapes = Twins(recorded), {(s.name, s.shape) for s in recorded}
+        self._twins = Twins(recorded)
         saved: dict[tuple[str, ...], dict[int, Digests]] = defaultdict(dict)
         for slot in recorded:
             self._add(slot)

@@ -30,6 +30,12 @@ def digests(variables: Iterable[Variable]) -> Digests:
     return found
 
 
+def first_argument(variables: Digests) -> str:
+    return next(
+        (v for name, v in variables.items() if _ARGUMENT in name and _INDEX not in name), ""
+    )
+
+
 class Items:
     """The calls that have one name and input."""
 

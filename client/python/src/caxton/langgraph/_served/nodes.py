@@ -136,14 +136,15 @@ class Node:
         own = asyncio.current_task() if asyncio._get_running_loop() else threading.get_ident()
         # The threads of parallel tools arrive in any order, so they must not shift the numbers.
         caller = 0 if kind == "tool" else self._round.callers[within][own]
+        variables = items.digests(callers_variables(here.variables))
         wanted = Slot(kind, name, 0, 0, fingerprint(call.input)[:16], caller, within)._replace(
             context="" if call.context is None else outline(call.context),
             captured=calls.captures.digest(call.captured),
             shape=fingerprint([function for function, _ in here.path])[:8],
             branch=".".join(str(number) for _, number in here.path),
             timeless="" if kind == "tool" else timeless(call.input)[:16],
+            argument=items.first_argument(variables) if here.path else "",
         )
-        variables = items.digests(callers_variables(here.variables))
         slot = calls.claim(round, wanted, set(call.nodes) - {START}, call.caller, variables)
         self._round.slots.append(slot)
         if self._is_in_middleware():

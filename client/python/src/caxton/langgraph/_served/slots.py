@@ -25,6 +25,8 @@ class Slot(NamedTuple):
     branch: str = ""
     # A digest of the input without the current time, if it contains that.
     timeless: str = ""
+    # A digest of the caller's first argument, because tasks may start in another order.
+    argument: str = ""
 
     def position(self) -> object:
         return [self.within, self.place] if self.within else self.place
@@ -33,6 +35,9 @@ class Slot(NamedTuple):
         """From the briefest to the fullest. A tool's input is only the model's id."""
         request = self.name, "" if self.kind == "tool" else self.input
         return request, (*request, self.context), (*request, self.context, self.captured)
+
+    def apart_from_time(self) -> tuple[str, ...]:
+        return self.name, self.timeless, self.context, self.captured
 
 
 class Twins:
@@ -46,8 +51,11 @@ class Twins:
         # The workers of a pool take their items in a fixed order, but not in fixed turns.
         self._pooled = {full for (full, _, _), count in repeats.items() if count > 1}
         groups: dict[tuple[str, str], list[Slot]] = defaultdict(list)
+        self._shapes = {(slot.name, slot.shape) for slot in recorded}
+        self._callers: dict[tuple[str, ...], set[tuple[str, int]]] = defaultdict(set)
         for slot in recorded:
             groups[slot.kind, slot.shape].append(slot)
+            self._callers[slot.apart_from_time()].add((slot.branch, slot.caller))
         self._named = {key for key, group in groups.items() if _inputs_name_items(group)}
 
     def choose(self, call: Slot, candidates: Iterable[Slot], own: set[int] | None) -> Slot | None:
@@ -66,6 +74,16 @@ class Twins:
                 break
         return best
 
+    def earlier(self, call: Slot, free: list[Slot]) -> list[Slot]:
+        """Returns the calls that can be this one with another input."""
+        is_unique = call.timeless and len(self._callers[key := call.apart_from_time()]) == 1
+        if is_unique and (same := [slot for slot in free if slot.apart_from_time() == key]):
+            return same
+        if call.branch and (call.name, call.shape) in self._shapes:
+            # Tasks start in a fixed order more often than they reach their calls in one.
+            return [s for s in free if s.shape == call.shape and s.branch == call.branch]
+        return [slot for slot in free if slot.caller == call.caller]
+
     def matched(self, call: Slot, slot: Slot) -> None:
         self._renamed.setdefault((call.name, call.captured), slot.captured)
 
@@ -81,7 +99,8 @@ class Twins:
         if not slot or not is_used or own == recorded:
             return False
         self._taken |= recorded - own
-        is_sibling = slot.shape == call.shape and slot.branch != call.branch
+        is_other = slot.branch != call.branch or slot.argument != call.argument
+        is_sibling = is_other and slot.shape == call.shape
         return is_sibling and (slot.kind, slot.shape) not in self._named
 
 
