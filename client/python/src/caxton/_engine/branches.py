@@ -66,6 +66,8 @@ class Branch:
         self.parent, self.number = parent, next(_numbers)
         self.begun = time.monotonic()
         self.task: weakref.ref[asyncio.Task[Any]] | None = None
+        # It or a descendant has made a call that the next execution of its node makes too.
+        self.has_called = False
         # What it and its descendants wait for, each with the branch that waits.
         self._waits: set[tuple[Wait, Branch]] = set()
         # The waits that it has given up on, each with the moment.

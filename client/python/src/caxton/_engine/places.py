@@ -96,7 +96,8 @@ def fork(function: str, site: int) -> Place:
         if not _is_in_wait_for():
             number, earlier_site, earlier = started.get(function, (0, site, branch))
             # A finished batch of tasks may be skipped next time, so it must not shift this one.
-            number = 0 if earlier_site != site and earlier.has_ended() else number
+            if earlier_site != site and earlier.has_ended() and not earlier.has_called:
+                number = 0
             path = (*path, (function, number))[-_PATH_MAX:]
             started = {**started, function: (number + 1, site, branch)}
     place.set(Place(after, enclosing=here.enclosing, branch=branch, path=path, variables=variables))

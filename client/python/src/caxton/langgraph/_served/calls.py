@@ -93,6 +93,7 @@ class Calls:
             if slot := self._match(call, nodes, items.find(variables)):
                 self._free[name].remove(slot)
                 self._twins.matched(call, slot)
+                self._reached[name, slot.caller] = slot.place
             # A RetryPolicy runs the calls again, but they keep their keys.
             if not slot or round > 1 or slot in self._retried:
                 place = slot.place if slot else self._next[name]
@@ -122,6 +123,9 @@ class Calls:
         if slot and is_tool and slot.input == call.input:
             return slot
         if own == set():
+            # Its own asyncio task has made an equal call, so only the argument may be new.
+            if slot and call.branch and (slot.shape, slot.branch) == (call.shape, call.branch):
+                raise FinalFailure(_REORDERED)
             return None
         is_own = bool(slot and own and slot.place in own)
         if not is_own and self._twins.is_swap(call, slot, bool(slot and self._is_used(slot))):
@@ -137,20 +141,32 @@ class Calls:
         name, input, caller, free = call.name, call.input, call.caller, self._free[call.name]
         if self._lent.get((name, input), caller) != caller:
             raise FinalFailure(_REORDERED)
-        own = [
-            s for s in self._twins.earlier(call, free) if not self._lost_its_cause("fallback", s)
-        ]
+        free = [s for s in free if not self._lost_its_cause("fallback", s)]
+        own = self._twins.earlier(call, free)
+        # Inputs do change, and a recorded call that is still to come may be this one.
+        alike = (s for s in free if (s.shape, s.argument) == (call.shape, call.argument))
+        if not own and call.branch and name in self._changing and any(alike):
+            raise FinalFailure(_REORDERED)
         for slot in own:
             # It may have been a fallback too, so only its keys are safe to take.
             if self._lost_its_cause("after", slot):
                 self._retried.add(slot)
                 return slot
             if self._shares_a_node(slot, nodes):
+                if self._is_of_another_item(call, slot, free):
+                    raise FinalFailure(_REORDERED)
                 self._lent[name, slot.input] = -1 if self._has_progress(slot) else caller
+                self._changing.add(name)
                 return slot
         if self._round == 1 and not self._retried.issuperset(own):
             raise FinalFailure(_REORDERED)
         return None
+
+    def _is_of_another_item(self, call: Slot, slot: Slot, free: list[Slot]) -> bool:
+        """The input names another recorded call, or the node has skipped this one."""
+        if call.timeless and any(s.timeless == call.timeless for s in free):
+            return slot.timeless != call.timeless
+        return slot not in self._retried and slot.place < self._reached[slot.name, slot.caller]
 
     def _is_used(self, slot: Slot) -> bool:
         """A retry has no saved progress, but it keeps the keys."""
@@ -207,6 +223,9 @@ class Calls:
         self._round = round
         # The recorded inputs that other inputs have replaced, each with the caller that did so.
         self._lent: dict[tuple[str, str], int] = {}
+        self._changing: set[str] = set()
+        # For each name and recorded caller, the place of the call that was matched last.
+        self._reached: Counter[tuple[str, int]] = Counter()
         self._next: Counter[str] = Counter()
         self._free: dict[str, list[Slot]] = defaultdict(list)
         recorded = sorted(Slot(*v) for key, v in self.notes.items() if key.startswith("call/"))

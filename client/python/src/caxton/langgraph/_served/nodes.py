@@ -146,6 +146,8 @@ class Node:
             argument=items.first_argument(variables) if here.path else "",
         )
         slot = calls.claim(round, wanted, set(call.nodes) - {START}, call.caller, variables)
+        for branch in here.branch.lineage() if here.branch and not within else ():
+            branch.has_called = True
         self._round.slots.append(slot)
         if self._is_in_middleware():
             self._middleware_calls.add(slot)
