@@ -85,9 +85,9 @@
     <caxton.out>${maven.multiModuleProjectDirectory}/target/caxton</caxton.out>
 
     <!-- Raised from warning to error. -->
-    <!-- A pattern for the paths of further files that Error Prone skips. -->
-    <error-prone.skipped>none</error-prone.skipped>
-    <error-prone.checks>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.*|${error-prone.skipped} -Xep:BadImport:OFF -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:MissingOverride:ERROR -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:FallThrough:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:ReferenceEquality:ERROR -Xep:EqualsHashCode:ERROR -Xep:OperatorPrecedence:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:IntLongMath:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:SynchronizeOnNonFinalField:ERROR -Xep:WaitNotInLoop:ERROR -Xep:ThreadPriorityCheck:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:Finally:ERROR -Xep:DefaultCharset:ERROR -Xep:BigDecimalEquals:ERROR -Xep:StreamResourceLeak:ERROR -Xep:ModifiedButNotUsed:ERROR -Xep:UnnecessaryParentheses:ERROR -Xep:AssertionFailureIgnored:ERROR -Xep:ClassCanBeStatic:ERROR -Xep:MixedMutabilityReturnType:ERROR</error-prone.checks>
+    <!-- A pattern for the paths of further files that Error Prone and the formatter skip. -->
+    <lint.skipped>none</lint.skipped>
+    <error-prone.checks>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.*|${lint.skipped} -Xep:BadImport:OFF -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:MissingOverride:ERROR -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:FallThrough:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:ReferenceEquality:ERROR -Xep:EqualsHashCode:ERROR -Xep:OperatorPrecedence:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:IntLongMath:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:SynchronizeOnNonFinalField:ERROR -Xep:WaitNotInLoop:ERROR -Xep:ThreadPriorityCheck:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:Finally:ERROR -Xep:DefaultCharset:ERROR -Xep:BigDecimalEquals:ERROR -Xep:StreamResourceLeak:ERROR -Xep:ModifiedButNotUsed:ERROR -Xep:UnnecessaryParentheses:ERROR -Xep:AssertionFailureIgnored:ERROR -Xep:ClassCanBeStatic:ERROR -Xep:MixedMutabilityReturnType:ERROR</error-prone.checks>
 
     <!-- check: unformatted source fails the build; apply: rewrite it; skip: do not look. -->
     <format>check</format>
@@ -237,7 +237,7 @@
                 </goals>
                 <configuration>
                   <executable>${java.home}/bin/java</executable>
-                  <commandlineArgs>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC --add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED -cp target/formatter/* .mvn/Format.java ${format} ${format.paths}</commandlineArgs>
+                  <commandlineArgs>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC --add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED -Dskipped=${lint.skipped} -cp target/formatter/* .mvn/Format.java ${format} ${format.paths}</commandlineArgs>
                 </configuration>
               </execution>
             </executions>

@@ -8,15 +8,18 @@ import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
  * Runs google-java-format over our sources: {@code check PATH...} or {@code apply PATH...}.
  *
- * <p>Files older than the last clean check of the whole tree are not looked at again.
+ * <p>Files older than the last clean check of the whole tree are not looked at again, nor are those
+ * whose paths match the pattern in the property {@code skipped}.
  */
 class Format {
   private static final Path STAMP = Path.of("target/formatter/checked");
+  private static final Pattern SKIPPED = Pattern.compile(System.getProperty("skipped", "none"));
   // Other tools create and delete files in these folders while the check runs.
   private static final List<String> GENERATED =
       List.of("target", "node_modules", ".git", "typescript/build", "typescript/dist");
@@ -71,7 +74,8 @@ class Format {
   private static void addSources(Path path, FileTime newerThan, List<String> into)
       throws IOException {
     if (path.toString().endsWith(".java")) {
-      if (Files.getLastModifiedTime(path).compareTo(newerThan) > 0) {
+      if (Files.getLastModifiedTime(path).compareTo(newerThan) > 0
+          && !SKIPPED.matcher(path.toString()).matches()) {
         into.add(path.toString());
       }
     } else if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)

@@ -16,6 +16,9 @@ bench=$root/jepsen-tests/tools/src/main/resources/io/caxton/jepsen/bench/workflo
 export PIP_DISABLE_PIP_VERSION_CHECK=1
 # mypy would hide the errors of modules that it finds through PYTHONPATH.
 unset PYTHONPATH
+# The tests start many workers, each of which would otherwise compile the agent frameworks again.
+unset PYTHONDONTWRITEBYTECODE
+export PYTHONPYCACHEPREFIX=$root/target/python/bytecode
 
 say() { printf 'bin/lib/python.sh: %s\n' "$*" >&2; }
 
@@ -37,7 +40,10 @@ prepare() {
   if [[ ! -x $venv/bin/python || $(cat "$venv/installed" 2> /dev/null) != "$wanted" ]]; then
     say "installing the test tools in target/python/venv ..."
     "$python" -m venv --clear "$venv"
-    "$venv/bin/python" -m pip install --quiet --no-compile -r "$project/requirements-dev.txt"
+    local pip=("$venv/bin/python" -m pip install --quiet --no-compile) pins=$project/requirements-dev.txt
+    # uv is several times faster, but only pip reads a mirror from pip's configuration.
+    { "${pip[@]}" -c "$pins" uv && "$venv/bin/uv" pip install --quiet --no-cache --python "$venv" -r "$pins"; } ||
+      "${pip[@]}" -r "$pins"
     echo "$wanted" > "$venv/installed"
   fi
   cd "$project"

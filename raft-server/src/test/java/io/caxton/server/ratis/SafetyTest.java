@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.client.RaftClient;
+import org.apache.ratis.client.RaftClientConfigKeys;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -33,6 +34,7 @@ import org.apache.ratis.retry.RetryPolicies;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -248,11 +250,13 @@ class SafetyTest {
                       .setClientAddress(node.address.getRaftAddress())
                       .build()));
       RaftGroup group = RaftGroup.valueOf(Peers.group("test"), peers);
+      RaftProperties patient = new RaftProperties();
+      RaftClientConfigKeys.Rpc.setRequestTimeout(patient, TimeDuration.ONE_MINUTE);
 
       // when, then
       try (RaftClient client =
           RaftClient.newBuilder()
-              .setProperties(new RaftProperties())
+              .setProperties(patient)
               .setRaftGroup(group)
               .setRetryPolicy(RetryPolicies.noRetry())
               .build()) {

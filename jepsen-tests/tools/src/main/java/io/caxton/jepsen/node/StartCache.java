@@ -24,7 +24,8 @@ public enum StartCache {
 
   private static final String FOLDER = System.getProperty("caxton.start.caches", "");
   private static final int JAVA_MIN = 25;
-  private static final long SECONDS_MAX = 120;
+  // Without a cache every later start is slow, so even a busy machine must be able to finish it.
+  private static final long SECONDS_MAX = 420;
 
   private final String main;
   private boolean tried;
