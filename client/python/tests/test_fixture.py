@@ -1,3 +1,4 @@
+import threading
 from datetime import timedelta
 
 import pytest
@@ -18,6 +19,25 @@ def test_advance_skips_time(caxton_server):
     assert timedelta(hours=1) <= skipped < timedelta(hours=2)
     with pytest.raises(ValueError, match="negative"):
         caxton_server.advance(-1)
+
+
+@pytest.mark.long
+def test_an_advance_may_take_longer_than_other_http_requests(caxton_server):
+    app, begun, advanced = App(), threading.Event(), threading.Event()
+
+    @app.task
+    def slow(run: Run):
+        begun.set()
+        advanced.wait()
+
+    with caxton_server.serve(app):
+        slow.submit_sync()
+        assert begun.wait(60)
+        try:
+            with pytest.warns(UserWarning, match="was busy"):
+                caxton_server.advance(1, patience=75)
+        finally:
+            advanced.set()
 
 
 def test_attach_takes_the_console_url(caxton_server):

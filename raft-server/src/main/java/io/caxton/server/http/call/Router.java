@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.caxton.server.error.RefusedException;
 import io.caxton.server.read.ResponseMemory;
 import io.caxton.state.Commands;
+import io.caxton.v1.AdvanceClockRequest;
 import io.caxton.v1.Call;
 import io.caxton.v1.CloseSessionRequest;
 import io.caxton.v1.Detail;
@@ -104,8 +105,9 @@ public final class Router {
       }
     }
     try (Answers here = here(endpoint, request, caller)) {
-      // A write through the log has its own timeout.
-      return only(here, endpoint.numbers().isPresent() ? Answers.UNTIMED : ANSWER_MILLIS_MAX);
+      // A write through the log has its own timeout, and a test's clock has the caller's patience.
+      boolean untimed = endpoint.numbers().isPresent() || request instanceof AdvanceClockRequest;
+      return only(here, untimed ? Answers.UNTIMED : ANSWER_MILLIS_MAX);
     } catch (RefusedException e) {
       Optional<String> there = whoKnows(e);
       if (there.isEmpty()) {
