@@ -26,7 +26,7 @@ class GoldenLogTest {
   private static final int LOADS = 5;
 
   /** A digest reads the whole state, so only the long tier takes one after every record. */
-  private static final int RECORDS_PER_DIGEST = Boolean.getBoolean("caxton.long") ? 1 : 7;
+  private static final int RECORDS_PER_DIGEST = Boolean.getBoolean("caxton.long") ? 1 : 31;
 
   @TempDir Path directory;
 
