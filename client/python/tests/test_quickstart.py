@@ -13,6 +13,7 @@ from pathlib import Path
 import pytest
 
 from caxton import App
+from caxton.testing import TestServer
 
 ROOT = Path(__file__).resolve().parents[3]
 EXAMPLES = ROOT / "client/python/examples"
@@ -77,10 +78,12 @@ def test_support_agent_continues_after_a_kill(caxton_server):
     assert output.count("Calling the model") == output.count("Refunding A7") == 1
 
 
-def test_testing_guide(caxton_server):
+def test_testing_guide():
     guide = {}
     exec(code_blocks(TESTING)[0], guide)
-    guide["test_trial_ends_after_30_days"](caxton_server)
+    # On the shared server, these 30 days would also fire the timers of every earlier test.
+    with TestServer.start() as server:
+        guide["test_trial_ends_after_30_days"](server)
 
 
 def wheel(folder):

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** Builds and runs copies of the projects in docs/examples against the artifacts of this build. */
-@Tag("slow")
+@Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SampleProjectTest {
   /** Folder by artifact. */
@@ -52,7 +52,6 @@ class SampleProjectTest {
   }
 
   @Test
-  @Tag("long")
   void shouldPassItsTestsWithTheArtifactsOfThisBuild() throws Exception {
     test("java", Map.of("ReportAgentTest", 1, "SubmitReportTest", 1, "TrialTest", 3));
   }
@@ -73,7 +72,6 @@ class SampleProjectTest {
   }
 
   @Test
-  @Tag("long")
   void shouldRecoverTheTutorialAgentAfterAKill() throws Exception {
     Path project = test("tutorial", Map.of("RefundCrashTest", 1));
     try (TestCluster caxton = TestCluster.start()) {

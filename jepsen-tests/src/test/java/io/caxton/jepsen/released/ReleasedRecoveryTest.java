@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Backups and partition journals that a release wrote can be recovered by this build. */
 @Tag("compatibility")
-@Tag("slow")
+@Tag("long")
 class ReleasedRecoveryTest {
   static final Baseline OUTPUT =
       new Baseline(

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** Ratis wakes the apply thread before it has reset its own log to an installed snapshot. */
-@Tag("slow")
+@Tag("long")
 class InstallRaceTest {
   @TempDir Path directory;
   private final Logger raftLog = (Logger) LoggerFactory.getLogger(RaftLog.class);
