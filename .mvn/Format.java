@@ -14,12 +14,13 @@ import java.util.stream.Stream;
 /**
  * Runs google-java-format over our sources: {@code check PATH...} or {@code apply PATH...}.
  *
- * <p>Files older than the last clean check of the whole tree are not looked at again, nor are those
- * whose paths match the pattern in the property {@code skipped}.
+ * <p>Files whose paths match the pattern in the property {@code skipped} are not looked at, nor are
+ * those older than the last clean check of the whole tree with the same pattern.
  */
 class Format {
-  private static final Path STAMP = Path.of("target/formatter/checked");
   private static final Pattern SKIPPED = Pattern.compile(System.getProperty("skipped", "none"));
+  private static final Path STAMP =
+      Path.of("target/formatter/checked-%x".formatted(SKIPPED.pattern().hashCode()));
   // Other tools create and delete files in these folders while the check runs.
   private static final List<String> GENERATED =
       List.of("target", "node_modules", ".git", "typescript/build", "typescript/dist");
