@@ -1,7 +1,8 @@
 """Generated nodes make equal calls for several customers, in another order after each approval.
 
-Each customer must be paid once and get their own result. A node whose calls had not all begun may
-instead be rejected, before a call has acted on the progress of another.
+Each customer must be paid once and get their own result. A node whose calls had not all begun, or
+whose inputs and order both change, may instead be rejected before a call has acted on the progress
+of another.
 """
 
 import asyncio
@@ -11,6 +12,7 @@ import uuid
 from collections import Counter
 from contextvars import ContextVar
 from dataclasses import dataclass, field
+from datetime import datetime
 from functools import partial
 from typing import TypedDict
 
@@ -30,15 +32,18 @@ from caxton.langgraph import serve_graph
 
 CAPTURED = ["closure", "dict", "object", "method", "default", "variable"]
 CARRIERS = {
-    "task": CAPTURED,
-    "subgraph": [*CAPTURED, "config", "context"],
+    "task": [*CAPTURED, "input", "input"],
+    "subgraph": [*CAPTURED, "config", "context", "input", "input"],
     "tool": [*CAPTURED, "config", "message", "field", "middleware"],
 }
+# What the input of a task or subgraph contains. Only the first is the same in each execution.
+STAMPS = {"": str, "time": datetime.now, "id": uuid.uuid4}
 customer_variable = ContextVar("customer")
 
 
 class State(TypedDict, total=False):
     seed: int
+    stamp: str
     result: object
 
 
@@ -72,6 +77,7 @@ class Program:
         orders = ["gather", "set", "pool", "completed"]
         self.order = rng.choice(orders if self.carrier == "variable" else [*orders, "unpaid"])
         self.all_begin = self.carrier == "variable" or self.order == "unpaid" or rng.random() < 0.7
+        self.stamp = "" if self.kind == "tool" else rng.choice(["", *STAMPS])
 
     async def work(self, customer):
         quote = await current_run().step("quote", lambda: customer, returns=str)
@@ -104,6 +110,11 @@ class Program:
         async def from_object():
             return await account.refund()
 
+        async def from_input(text):
+            return await work(text.split()[0])
+
+        if self.carrier == "input":
+            return from_input
         functions = {"closure": closure, "default": default, "method": account.refund}
         return {**functions, "dict": from_dict, "object": from_object}.get(self.carrier, other)
 
@@ -113,19 +124,21 @@ class Program:
         settings = {**get_config()["configurable"], "customer": customer}
         config = {"configurable": settings} if self.carrier == "config" else None
 
-        async def refund():
-            return await function()
+        stamp = f"{customer if self.carrier == 'input' else ''} {STAMPS[self.stamp]()}"
 
-        async def node(_):
-            return {"result": await function()}
+        async def refund(stamp=""):
+            return await (function(stamp) if self.carrier == "input" else function())
+
+        async def node(state):
+            return {"result": await refund(state["stamp"])}
 
         if self.kind == "task":
-            return await task(refund)()
+            return await task(refund)(stamp)
         if self.kind == "tool":
             return await self.call_tool(customer, refund, config)
         graph = StateGraph(State).add_node("n", node).set_entry_point("n").compile()
         context = {"customer": customer} if self.carrier == "context" else None
-        return (await graph.ainvoke({"seed": 0}, config, context=context))["result"]
+        return (await graph.ainvoke({"stamp": stamp}, config, context=context))["result"]
 
     async def call_tool(self, customer, refund, config):
         async def from_message(runtime: ToolRuntime):
@@ -191,7 +204,8 @@ async def verdict(served, program):
         await handle.answer(await handle.question(timeout=100), "yes")
         result = (await handle.result(100))["result"]
     except RunFailed as error:
-        is_safe = not program.all_begin and program.paid <= right
+        is_unclear = not program.all_begin or (program.stamp and program.order != "gather")
+        is_safe = is_unclear and program.paid <= right
         return "" if is_safe and "another order" in str(error) else str(error)
     return "" if program.paid == right and result == dict(right.keys()) else str(result)
 
@@ -208,7 +222,7 @@ def test_each_call_continues_its_own_progress(app, batches):
     async def judge(batch):
         found = await asyncio.gather(*(verdict(served, each) for each in batch))
         return [
-            f"{p.seed} {p.kind} {p.carrier} {p.order} {p.all_begin}: {[*p.paid]} {problem}"
+            f"{p.seed} {p.kind} {p.carrier} {p.order} {p.stamp} {p.all_begin}: {p.paid} {problem}"
             for p, problem in zip(batch, found, strict=True)
             if problem
         ]

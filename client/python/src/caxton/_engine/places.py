@@ -72,8 +72,8 @@ class Place(NamedTuple):
     branch: Branch | None = None
     # The function and number of each task that leads here from the start of that node.
     path: tuple[tuple[str, int], ...] = ()
-    # For each function, how many tasks this one has started there, and the last one and its site.
-    started: Mapping[str, tuple[int, int, Branch]] = MappingProxyType({})
+    # For each function, how many tasks this one has started there, and the last site and batch.
+    started: Mapping[str, tuple[int, int, list[Branch]]] = MappingProxyType({})
     # The variables of the code in that node which has started this task.
     variables: tuple[Variable, ...] = ()
 
@@ -94,12 +94,13 @@ def fork(function: str, site: int) -> Place:
     if branch:
         variables = callers_variables(variables)
         if not _is_in_wait_for():
-            number, earlier_site, earlier = started.get(function, (0, site, branch))
+            number, earlier_site, batch = started.get(function, (0, site, []))
             # A finished batch of tasks may be skipped next time, so it must not shift this one.
-            if earlier_site != site and earlier.has_ended() and not earlier.has_called:
-                number = 0
+            if earlier_site != site and all(b.has_ended() and not b.has_called for b in batch):
+                number, batch = 0, []
+            batch.append(branch)
             path = (*path, (function, number))[-_PATH_MAX:]
-            started = {**started, function: (number + 1, site, branch)}
+            started = {**started, function: (number + 1, site, batch)}
     place.set(Place(after, enclosing=here.enclosing, branch=branch, path=path, variables=variables))
     return here._replace(tasks=here.tasks + 1, started=started)
 

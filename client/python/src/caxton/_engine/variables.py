@@ -25,16 +25,28 @@ def callers_variables(inherited: tuple[Variable, ...]) -> tuple[Variable, ...]:
     """Returns short texts and numbers, from the innermost function to the start of the task."""
     found: dict[str, Variable] = {}
     frame: FrameType | None = sys._getframe(1)
-    while frame and (module := str(frame.f_globals.get("__name__"))) != "asyncio.events":
-        package = module.partition(".")[0]
-        is_library = package in _LIBRARIES or package.startswith(("langchain", "langgraph"))
-        if not is_library and (code := frame.f_code).co_flags & CO_OPTIMIZED:
-            arguments = code.co_varnames[: code.co_argcount + code.co_kwonlyargcount]
-            for name, value in _locals(frame):
-                for field, plain in _plain_values(name, value):
-                    found.setdefault(field, Variable(field, plain, name in arguments))
+    while frame and frame.f_globals.get("__name__") != "asyncio.events":
+        for variable in _variables(frame):
+            found.setdefault(variable.name, variable)
         frame = frame.f_back
     return (*found.values(), *(v for v in inherited if v.name not in found))[:_VARIABLES_MAX]
+
+
+def coroutine_variables(coroutine: Any) -> Iterator[Variable]:
+    """Includes those of the coroutines that it awaits, unless it is running."""
+    while frame := getattr(coroutine, "cr_frame", None):
+        yield from _variables(frame)
+        coroutine = coroutine.cr_await
+
+
+def _variables(frame: FrameType) -> Iterator[Variable]:
+    package = str(frame.f_globals.get("__name__")).partition(".")[0]
+    is_library = package in _LIBRARIES or package.startswith(("langchain", "langgraph"))
+    if not is_library and (code := frame.f_code).co_flags & CO_OPTIMIZED:
+        arguments = code.co_varnames[: code.co_argcount + code.co_kwonlyargcount]
+        for name, value in _locals(frame):
+            for field, plain in _plain_values(name, value):
+                yield Variable(field, plain, name in arguments)
 
 
 def _locals(frame: FrameType) -> list[tuple[str, Any]]:

@@ -8,6 +8,7 @@ import sys
 import threading
 from collections import Counter, defaultdict
 from collections.abc import Awaitable, Callable
+from itertools import dropwhile
 from typing import Any
 
 from caxton import _failures
@@ -17,7 +18,7 @@ from caxton._runtime import Job, start_io
 from caxton.errors import FinalFailure, OperationFailed
 from caxton.langgraph._served.captures import Captures
 from caxton.langgraph._served.except_clauses import is_handling
-from caxton.langgraph._served.items import Digests, Items
+from caxton.langgraph._served.items import Digests, Items, is_with_another_task
 from caxton.langgraph._served.slots import Slot, Twins
 
 Notes = dict[str, Any]
@@ -93,7 +94,7 @@ class Calls:
             if slot := self._match(call, nodes, items.find(variables)):
                 self._free[name].remove(slot)
                 self._twins.matched(call, slot)
-                self._reached[name, slot.caller] = slot.place
+                self._reached[name, slot.caller, call.caller] = slot.place
             # A RetryPolicy runs the calls again, but they keep their keys.
             if not slot or round > 1 or slot in self._retried:
                 place = slot.place if slot else self._next[name]
@@ -124,7 +125,8 @@ class Calls:
             return slot
         if own == set():
             # Its own asyncio task has made an equal call, so only the argument may be new.
-            if slot and call.branch and (slot.shape, slot.branch) == (call.shape, call.branch):
+            is_equal = slot and call.branch and slot.origin() == call.origin()
+            if slot and is_equal and not is_with_another_task(slot.argument):
                 raise FinalFailure(_REORDERED)
             return None
         is_own = bool(slot and own and slot.place in own)
@@ -139,13 +141,16 @@ class Calls:
     def _match_changed_input(self, call: Slot, nodes: set[str]) -> Slot | None:
         """An input may contain the time, a random id or the result of an unrecorded call."""
         name, input, caller, free = call.name, call.input, call.caller, self._free[call.name]
-        if self._lent.get((name, input), caller) != caller:
+        if self._lent[name].get(input, caller) != caller:
             raise FinalFailure(_REORDERED)
         free = [s for s in free if not self._lost_its_cause("fallback", s)]
         own = self._twins.earlier(call, free)
+        own = [*dropwhile(lambda slot: self._twins.is_reserved(call, slot), own)]
         # Inputs do change, and a recorded call that is still to come may be this one.
-        alike = (s for s in free if (s.shape, s.argument) == (call.shape, call.argument))
-        if not own and call.branch and name in self._changing and any(alike):
+        clues = call.shape, call.argument, call.idless
+        alike = (s for s in free if (s.shape, s.argument, s.idless) == clues)
+        has_moved = call.branch and self._lent[name] and any(alike)
+        if not own and (has_moved or self._twins.has_moved(call, free)):
             raise FinalFailure(_REORDERED)
         for slot in own:
             # It may have been a fallback too, so only its keys are safe to take.
@@ -153,20 +158,22 @@ class Calls:
                 self._retried.add(slot)
                 return slot
             if self._shares_a_node(slot, nodes):
-                if self._is_of_another_item(call, slot, free):
+                if self._is_of_another_item(call, slot):
                     raise FinalFailure(_REORDERED)
-                self._lent[name, slot.input] = -1 if self._has_progress(slot) else caller
-                self._changing.add(name)
+                self._lent[name][slot.input] = -1 if self._has_progress(slot) else caller
                 return slot
         if self._round == 1 and not self._retried.issuperset(own):
             raise FinalFailure(_REORDERED)
         return None
 
-    def _is_of_another_item(self, call: Slot, slot: Slot, free: list[Slot]) -> bool:
-        """The input names another recorded call, or the node has skipped this one."""
-        if call.timeless and any(s.timeless == call.timeless for s in free):
-            return slot.timeless != call.timeless
-        return slot not in self._retried and slot.place < self._reached[slot.name, slot.caller]
+    def _is_of_another_item(self, call: Slot, slot: Slot) -> bool:
+        """The call resembles another recorded one, or the node has skipped this one."""
+        if (is_other := self._twins.is_other_item(call, slot, self._is_used(slot))) is not None:
+            return is_other
+        if call.timeless and call.timeless == slot.timeless:
+            return False
+        reached = self._reached[slot.name, slot.caller, call.caller]
+        return slot not in self._retried and slot.place < reached
 
     def _is_used(self, slot: Slot) -> bool:
         """A retry has no saved progress, but it keeps the keys."""
@@ -221,11 +228,10 @@ class Calls:
 
     def _begin(self, round: int) -> None:
         self._round = round
-        # The recorded inputs that other inputs have replaced, each with the caller that did so.
-        self._lent: dict[tuple[str, str], int] = {}
-        self._changing: set[str] = set()
-        # For each name and recorded caller, the place of the call that was matched last.
-        self._reached: Counter[tuple[str, int]] = Counter()
+        # By name, the recorded inputs that others have replaced, each with the caller that did so.
+        self._lent: dict[str, dict[str, int]] = defaultdict(dict)
+        # For each name, recorded caller and present caller, the place of the last match.
+        self._reached: Counter[tuple[str, int, int]] = Counter()
         self._next: Counter[str] = Counter()
         self._free: dict[str, list[Slot]] = defaultdict(list)
         recorded = sorted(Slot(*v) for key, v in self.notes.items() if key.startswith("call/"))

@@ -19,6 +19,7 @@ from pydantic_core import to_jsonable_python
 from caxton.langgraph._records import digest
 
 _TIME = re.compile(r"\d{4}-\d\d-\d\d[T ][\d:.]{7,}\d(Z|[+-]\d\d:\d\d)?|\b\d{10}(\d{3}|\.\d+)?\b")
+_ID = re.compile(r"(?<![0-9A-Za-z])[0-9a-f]{8}[0-9a-f-]*(?![0-9A-Za-z])")
 _NOW_SECONDS = 5
 _TEXT_MAX, ITEMS_MAX = 1000, 100
 
@@ -30,12 +31,13 @@ def fingerprint(*parts: object) -> str:
         return ""
 
 
-def timeless(value: object) -> str:
-    """Digests a value that contains the current time without that. Others have no such digest."""
+def lasting_parts(value: object) -> list[str]:
+    """Digests a value without the current time, and without ids too. It is "" if none is in it."""
     with suppress(ValueError, RecursionError):
-        if (stripped := without_now(text := canonical(value))) != text:
-            return digest(stripped.encode())
-    return ""
+        timeless = without_now(text := canonical(value))
+        parts = timeless, _ID.sub("\0", timeless)
+        return ["" if each == text else digest(each.encode())[:16] for each in parts]
+    return ["", ""]
 
 
 def canonical(value: Any) -> str:

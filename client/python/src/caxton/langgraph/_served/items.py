@@ -1,11 +1,14 @@
 """Tells by the callers' variables which item each of a node's equal concurrent calls is for."""
 
+import asyncio
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
+from functools import lru_cache
 from itertools import groupby
 
-from caxton._engine.variables import Variable
+from caxton._engine import places
+from caxton._engine.variables import Variable, coroutine_variables
 from caxton.langgraph._served.identity import fingerprint
 
 # A pool's worker is no item, and the digest of a short secret could be reversed.
@@ -26,7 +29,7 @@ def digests(variables: Iterable[Variable]) -> Digests:
         if not any(map(_SKIPPED.fullmatch, re.split(r"\.|(?<!api)_", name.lower()))):
             is_index = type(value) is int and bool(_COUNTS.fullmatch(name))
             marks = _ARGUMENT * is_argument + _INDEX * is_index
-            found[marks + fingerprint(name)[:4]] = fingerprint(value)[:8]
+            found[marks + fingerprint(name)[:4]] = _digest(value)
     return found
 
 
@@ -34,6 +37,29 @@ def first_argument(variables: Digests) -> str:
     return next(
         (v for name, v in variables.items() if _ARGUMENT in name and _INDEX not in name), ""
     )
+
+
+def is_with_another_task(argument: str) -> bool:
+    """Whether another asyncio task of this node has an argument with this digest now."""
+    here = places.place.get()
+    if not (argument and here.branch and asyncio._get_running_loop()):
+        return False
+    found, root = [*here.variables], here.branch.root()
+    for task in asyncio.all_tasks() - {asyncio.current_task()}:
+        if (branch := getattr(task, "_branch", None)) and branch.root() is root:
+            found += coroutine_variables(task.get_coro())
+    return any(each.is_argument and _digest(each.value) == argument for each in found)
+
+
+def is_worker() -> bool:
+    """Whether the calling asyncio task has started without an item, as those of a pool do."""
+    task = asyncio._get_running_loop() and asyncio.current_task()
+    return bool(task and not first_argument(digests(coroutine_variables(task.get_coro()))))
+
+
+@lru_cache(maxsize=4096)
+def _digest(value: str | int) -> str:
+    return fingerprint(value)[:8]
 
 
 class Items:

@@ -30,7 +30,7 @@ from caxton._engine.variables import callers_variables
 from caxton.langgraph._served import items
 from caxton.langgraph._served.calls import Calls
 from caxton.langgraph._served.hooks import Call, Task, subgraph_number
-from caxton.langgraph._served.identity import fingerprint, outline, timeless
+from caxton.langgraph._served.identity import fingerprint, lasting_parts, outline
 from caxton.langgraph._served.loops import Variables
 from caxton.langgraph._served.slots import Slot
 from caxton.langgraph._served.task_order import TaskOrder
@@ -137,13 +137,15 @@ class Node:
         # The threads of parallel tools arrive in any order, so they must not shift the numbers.
         caller = 0 if kind == "tool" else self._round.callers[within][own]
         variables = items.digests(callers_variables(here.variables))
+        timeless, idless = ("", "") if kind == "tool" else lasting_parts(call.input)
         wanted = Slot(kind, name, 0, 0, fingerprint(call.input)[:16], caller, within)._replace(
             context="" if call.context is None else outline(call.context),
             captured=calls.captures.digest(call.captured),
             shape=fingerprint([function for function, _ in here.path])[:8],
             branch=".".join(str(number) for _, number in here.path),
-            timeless="" if kind == "tool" else timeless(call.input)[:16],
+            timeless=timeless,
             argument=items.first_argument(variables) if here.path else "",
+            idless=idless,
         )
         slot = calls.claim(round, wanted, set(call.nodes) - {START}, call.caller, variables)
         for branch in here.branch.lineage() if here.branch and not within else ():

@@ -4,6 +4,8 @@ from collections import Counter, defaultdict
 from collections.abc import Iterable
 from typing import NamedTuple
 
+from caxton.langgraph._served.items import is_with_another_task, is_worker
+
 
 class Slot(NamedTuple):
     kind: str
@@ -27,6 +29,8 @@ class Slot(NamedTuple):
     timeless: str = ""
     # A digest of the caller's first argument, because tasks may start in another order.
     argument: str = ""
+    # A digest of the input without the time and without ids, which may be random or name the item.
+    idless: str = ""
 
     def position(self) -> object:
         return [self.within, self.place] if self.within else self.place
@@ -36,8 +40,19 @@ class Slot(NamedTuple):
         request = self.name, "" if self.kind == "tool" else self.input
         return request, (*request, self.context), (*request, self.context, self.captured)
 
+    def origin(self) -> tuple[str, ...]:
+        return *self.descriptions()[-1], self.shape, self.branch
+
     def apart_from_time(self) -> tuple[str, ...]:
         return self.name, self.timeless, self.context, self.captured
+
+    def clues(self) -> list[tuple[str, ...]]:
+        """What may name the item if the input changes, from the surest. The last part may be ""."""
+        values = self.timeless, self.idless, f"{self.context}/{self.captured}", self.argument
+        return [(self.name, str(rank), value) for rank, value in enumerate(values)]
+
+    def apart_from_ids(self) -> tuple[str, ...]:
+        return self.name, self.idless, self.context, self.captured, self.shape, self.argument
 
 
 class Twins:
@@ -47,15 +62,21 @@ class Twins:
         # The recorded descriptions whose progress a call with another description has taken.
         self._taken: set[tuple[str, ...]] = set()
         self._renamed: dict[tuple[str, str], str] = {}
-        repeats = Counter((s.descriptions()[-1], s.shape, s.branch) for s in recorded)
+        repeats = Counter(slot.origin() for slot in recorded)
         # The workers of a pool take their items in a fixed order, but not in fixed turns.
-        self._pooled = {full for (full, _, _), count in repeats.items() if count > 1}
+        self._pooled = {origin[:-2] for origin, count in repeats.items() if count > 1}
         groups: dict[tuple[str, str], list[Slot]] = defaultdict(list)
         self._shapes = {(slot.name, slot.shape) for slot in recorded}
         self._callers: dict[tuple[str, ...], set[tuple[str, int]]] = defaultdict(set)
+        # How many recorded calls have each name and each clue.
+        self._sizes: Counter[tuple[str, ...]] = Counter()
+        self._arguments: dict[tuple[str, ...], set[str]] = defaultdict(set)
         for slot in recorded:
             groups[slot.kind, slot.shape].append(slot)
-            self._callers[slot.apart_from_time()].add((slot.branch, slot.caller))
+            for key in slot.apart_from_time(), *slot.clues():
+                self._callers[key].add((slot.branch, slot.caller))
+            self._sizes.update([(slot.name,), *slot.clues()])
+            self._arguments[slot.name, slot.shape, slot.branch].add(slot.argument)
         self._named = {key for key, group in groups.items() if _inputs_name_items(group)}
 
     def choose(self, call: Slot, candidates: Iterable[Slot], own: set[int] | None) -> Slot | None:
@@ -83,6 +104,38 @@ class Twins:
             # Tasks start in a fixed order more often than they reach their calls in one.
             return [s for s in free if s.shape == call.shape and s.branch == call.branch]
         return [slot for slot in free if slot.caller == call.caller]
+
+    def is_other_item(self, call: Slot, slot: Slot, is_used: bool) -> bool | None:
+        """Judges a slot whose input differs from the call's. Returns None if no clue decides."""
+        clues = [*zip(call.clues(), slot.clues(), strict=True)]
+        for own, recorded in clues:
+            if own[-1] and self._sizes[own]:
+                if own != recorded:
+                    return True
+                if self._sizes[own] == 1 < self._sizes[call.name,]:
+                    return False
+        if not is_used or call.argument == slot.argument:
+            return None
+        # A new argument means a new item if the closure is new too, or if a worker takes many.
+        own, recorded = clues[-2]
+        has_own_closure = own != recorded and len(self._callers[recorded]) == 1
+        has_many = len(self._arguments[slot.name, slot.shape, slot.branch]) > 1
+        return has_own_closure or (has_many and is_worker()) or None
+
+    def is_reserved(self, call: Slot, slot: Slot) -> bool:
+        """Whether the call is for a new item, while another task works on that of the slot."""
+        own, recorded = call.clues()[-1], slot.clues()[-1]
+        is_new = not self._sizes[own] and len(self._callers[recorded]) == 1
+        return is_new and is_with_another_task(slot.argument)
+
+    def has_moved(self, call: Slot, free: list[Slot]) -> bool:
+        """Whether the task that had this item before has made the call with other ids."""
+        key = call.apart_from_ids()
+        return (
+            bool(call.idless and call.argument)
+            and any(slot.apart_from_ids() == key for slot in free)
+            and not is_with_another_task(call.argument)
+        )
 
     def matched(self, call: Slot, slot: Slot) -> None:
         self._renamed.setdefault((call.name, call.captured), slot.captured)
