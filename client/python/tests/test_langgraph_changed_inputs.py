@@ -1,6 +1,8 @@
 """Calls whose inputs change between executions keep their own results, or the run is rejected."""
 
 import asyncio
+import itertools
+import secrets
 import threading
 import uuid
 from datetime import datetime
@@ -189,7 +191,7 @@ def test_threads_with_the_time_and_a_new_captured_id_do_not_swap_results(app):
     assert {*seen} == {("ann", "ann"), ("bob", "bob")}
 
 
-@pytest.mark.parametrize(("first", "second"), [("ab", "ba"), ("a", "-a")])
+@pytest.mark.parametrize(("first", "second"), [("ab", "ba"), ("a", "-a"), ("a", "ba")])
 def test_an_item_at_another_position_is_neither_swapped_nor_paid_twice(app, first, second):
     provider, passes, results = Provider(), [], set()
 
@@ -271,7 +273,7 @@ def paying(provider):
 
 
 def test_a_new_item_may_start_at_the_position_of_a_recorded_one(app):
-    pay, passes = paying(provider := Provider()), ["a", "ba"]
+    pay, passes = paying(provider := Provider()), ["ab", "acb"]
 
     async def handle(item):
         return await pay(item)
@@ -281,8 +283,8 @@ def test_a_new_item_may_start_at_the_position_of_a_recorded_one(app):
         interrupt("Close?")
         return {"items": paid}
 
-    assert approved(app, node)["items"] == ["b", "a"]
-    assert provider.calls == ["a", "b"]
+    assert approved(app, node)["items"] == [*"acb"]
+    assert sorted(provider.calls) == [*"abc"]
 
 
 @pytest.mark.long
@@ -403,3 +405,46 @@ def test_a_new_item_of_a_pool_does_not_get_the_result_of_a_later_one(app):
         approved(app, pool(handle, turns))
     assert results == {each: each for each in "abd"}
     assert sorted(provider.calls) == [*"abd"]
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("way", ["hosts", "capture", "status", "sequence", "background"])
+def test_calls_in_a_fixed_order_keep_their_results_whatever_else_changes(app, way):
+    pay, passes, hosts = paying(provider := Provider()), [], itertools.cycle(["eu", "us", "asia"])
+    orders = sorted(str(uuid.uuid4()) for _ in range(1 if way == "capture" else 2))
+
+    async def send(host, order):
+        return await pay(order, datetime.now() if way == "hosts" else host)
+
+    async def send_traced(request, order):
+        async def traced(at):
+            return request and await send("", order)
+
+        return await task(traced)(datetime.now())
+
+    async def send_all():
+        return [await send(secrets.token_urlsafe(), each) for each in orders]
+
+    async def limited(work, *arguments):
+        return await work(*arguments)
+
+    async def node(_):
+        passes.append(warm := asyncio.Event())
+        if way == "hosts":
+            paying = asyncio.gather(*(send(next(hosts), each) for each in orders))
+        elif way == "capture":
+            paying = asyncio.gather(send_traced(uuid.uuid4().hex, orders[0]))
+        elif way == "status":
+            paying = asyncio.gather(*map(pay, orders, ["oc"[len(passes) > 1], "c"]))
+        elif way == "sequence":
+            paying = asyncio.create_task(send_all())
+        else:
+            passes.append(asyncio.create_task(limited(passes[0].wait)))
+            await asyncio.create_task(limited(asyncio.sleep, 0))
+            paying = asyncio.gather(*(limited(pay, each, uuid.uuid4()) for each in orders))
+        paid = await paying
+        warm.set()
+        interrupt("Close?")
+        return {"items": paid}
+
+    assert approved(app, node)["items"] == sorted(provider.calls) == orders

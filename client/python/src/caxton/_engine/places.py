@@ -96,7 +96,8 @@ def fork(function: str, site: int) -> Place:
         if not _is_in_wait_for():
             number, earlier_site, batch = started.get(function, (0, site, []))
             # A finished batch of tasks may be skipped next time, so it must not shift this one.
-            if earlier_site != site and all(b.has_ended() and not b.has_called for b in batch):
+            has_ended = earlier_site != site and batch[-1].has_ended()
+            if has_ended and not any(each.has_called for each in batch):
                 number, batch = 0, []
             batch.append(branch)
             path = (*path, (function, number))[-_PATH_MAX:]

@@ -94,6 +94,8 @@ class Calls:
             if slot := self._match(call, nodes, items.find(variables)):
                 self._free[name].remove(slot)
                 self._twins.matched(call, slot)
+                if slot.input == call.input:
+                    self._unchanged.add(name)
                 self._reached[name, slot.caller, call.caller] = slot.place
             # A RetryPolicy runs the calls again, but they keep their keys.
             if not slot or round > 1 or slot in self._retried:
@@ -145,12 +147,10 @@ class Calls:
             raise FinalFailure(_REORDERED)
         free = [s for s in free if not self._lost_its_cause("fallback", s)]
         own = self._twins.earlier(call, free)
-        own = [*dropwhile(lambda slot: self._twins.is_reserved(call, slot), own)]
-        # Inputs do change, and a recorded call that is still to come may be this one.
-        clues = call.shape, call.argument, call.idless
-        alike = (s for s in free if (s.shape, s.argument, s.idless) == clues)
-        has_moved = call.branch and self._lent[name] and any(alike)
-        if not own and (has_moved or self._twins.has_moved(call, free)):
+        if name in self._unchanged and not self._lent[name]:
+            # The inputs have proved to be constant, so a new one is that of a new item.
+            own = [*dropwhile(lambda slot: self._twins.is_reserved(call, slot), own)]
+        if not own and self._twins.has_moved(call, free, bool(self._lent[name])):
             raise FinalFailure(_REORDERED)
         for slot in own:
             # It may have been a fallback too, so only its keys are safe to take.
@@ -168,8 +168,11 @@ class Calls:
 
     def _is_of_another_item(self, call: Slot, slot: Slot) -> bool:
         """The call resembles another recorded one, or the node has skipped this one."""
-        if (is_other := self._twins.is_other_item(call, slot, self._is_used(slot))) is not None:
+        twins = self._twins
+        if (is_other := twins.is_other_item(call, slot)) is not None:
             return is_other
+        if self._is_used(slot) and (twins.is_new_item(call, slot) or twins.is_reserved(call, slot)):
+            return True
         if call.timeless and call.timeless == slot.timeless:
             return False
         reached = self._reached[slot.name, slot.caller, call.caller]
@@ -230,6 +233,7 @@ class Calls:
         self._round = round
         # By name, the recorded inputs that others have replaced, each with the caller that did so.
         self._lent: dict[str, dict[str, int]] = defaultdict(dict)
+        self._unchanged: set[str] = set()
         # For each name, recorded caller and present caller, the place of the last match.
         self._reached: Counter[tuple[str, int, int]] = Counter()
         self._next: Counter[str] = Counter()

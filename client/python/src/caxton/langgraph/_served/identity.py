@@ -32,12 +32,12 @@ def fingerprint(*parts: object) -> str:
 
 
 def lasting_parts(value: object) -> list[str]:
-    """Digests a value without the current time, and without ids too. It is "" if none is in it."""
+    """Digests the value without the current time, its ids, and the rest, if it has such parts."""
     with suppress(ValueError, RecursionError):
         timeless = without_now(text := canonical(value))
-        parts = timeless, _ID.sub("\0", timeless)
-        return ["" if each == text else digest(each.encode())[:16] for each in parts]
-    return ["", ""]
+        parts = timeless, " ".join(_ID.findall(timeless)), _ID.sub("\0", timeless)
+        return ["" if each in ("", text) else digest(each.encode())[:16] for each in parts]
+    return ["", "", ""]
 
 
 def canonical(value: Any) -> str:

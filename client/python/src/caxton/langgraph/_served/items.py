@@ -29,7 +29,7 @@ def digests(variables: Iterable[Variable]) -> Digests:
         if not any(map(_SKIPPED.fullmatch, re.split(r"\.|(?<!api)_", name.lower()))):
             is_index = type(value) is int and bool(_COUNTS.fullmatch(name))
             marks = _ARGUMENT * is_argument + _INDEX * is_index
-            found[marks + fingerprint(name)[:4]] = _digest(value)
+            found[marks + _digest(name)[:4]] = _digest(value)
     return found
 
 
@@ -44,11 +44,12 @@ def is_with_another_task(argument: str) -> bool:
     here = places.place.get()
     if not (argument and here.branch and asyncio._get_running_loop()):
         return False
-    found, root = [*here.variables], here.branch.root()
+    found: list[Iterable[Variable]] = [here.variables]
+    root = here.branch.root()
     for task in asyncio.all_tasks() - {asyncio.current_task()}:
         if (branch := getattr(task, "_branch", None)) and branch.root() is root:
-            found += coroutine_variables(task.get_coro())
-    return any(each.is_argument and _digest(each.value) == argument for each in found)
+            found.append(coroutine_variables(task.get_coro()))
+    return any(argument in digests(v for v in each if v.is_argument).values() for each in found)
 
 
 def is_worker() -> bool:

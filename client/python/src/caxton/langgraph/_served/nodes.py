@@ -137,7 +137,7 @@ class Node:
         # The threads of parallel tools arrive in any order, so they must not shift the numbers.
         caller = 0 if kind == "tool" else self._round.callers[within][own]
         variables = items.digests(callers_variables(here.variables))
-        timeless, idless = ("", "") if kind == "tool" else lasting_parts(call.input)
+        timeless, ids, idless = ("", "", "") if kind == "tool" else lasting_parts(call.input)
         wanted = Slot(kind, name, 0, 0, fingerprint(call.input)[:16], caller, within)._replace(
             context="" if call.context is None else outline(call.context),
             captured=calls.captures.digest(call.captured),
@@ -145,6 +145,7 @@ class Node:
             branch=".".join(str(number) for _, number in here.path),
             timeless=timeless,
             argument=items.first_argument(variables) if here.path else "",
+            ids=ids,
             idless=idless,
         )
         slot = calls.claim(round, wanted, set(call.nodes) - {START}, call.caller, variables)

@@ -7,6 +7,12 @@ from typing import NamedTuple
 from caxton.langgraph._served.items import is_with_another_task, is_worker
 
 
+class Clue(NamedTuple):
+    name: str
+    kind: str
+    value: str
+
+
 class Slot(NamedTuple):
     kind: str
     name: str
@@ -29,7 +35,8 @@ class Slot(NamedTuple):
     timeless: str = ""
     # A digest of the caller's first argument, because tasks may start in another order.
     argument: str = ""
-    # A digest of the input without the time and without ids, which may be random or name the item.
+    # Digests of the input's ids, which may be random or name the item, and of the rest of it.
+    ids: str = ""
     idless: str = ""
 
     def position(self) -> object:
@@ -46,13 +53,16 @@ class Slot(NamedTuple):
     def apart_from_time(self) -> tuple[str, ...]:
         return self.name, self.timeless, self.context, self.captured
 
-    def clues(self) -> list[tuple[str, ...]]:
-        """What may name the item if the input changes, from the surest. The last part may be ""."""
-        values = self.timeless, self.idless, f"{self.context}/{self.captured}", self.argument
-        return [(self.name, str(rank), value) for rank, value in enumerate(values)]
+    def closure(self) -> Clue:
+        return Clue(self.name, "closure", f"{self.context}/{self.captured}")
 
-    def apart_from_ids(self) -> tuple[str, ...]:
-        return self.name, self.idless, self.context, self.captured, self.shape, self.argument
+    def item(self) -> Clue:
+        return Clue(self.name, "argument", self.argument)
+
+    def clues(self) -> list[Clue]:
+        """What may name the item if the input changes, from the surest."""
+        parts = {"timeless": self.timeless, "ids": self.ids, "idless": self.idless}
+        return [*(Clue(self.name, *each) for each in parts.items()), self.closure(), self.item()]
 
 
 class Twins:
@@ -66,17 +76,17 @@ class Twins:
         # The workers of a pool take their items in a fixed order, but not in fixed turns.
         self._pooled = {origin[:-2] for origin, count in repeats.items() if count > 1}
         groups: dict[tuple[str, str], list[Slot]] = defaultdict(list)
-        self._shapes = {(slot.name, slot.shape) for slot in recorded}
         self._callers: dict[tuple[str, ...], set[tuple[str, int]]] = defaultdict(set)
-        # How many recorded calls have each name and each clue.
-        self._sizes: Counter[tuple[str, ...]] = Counter()
-        self._arguments: dict[tuple[str, ...], set[str]] = defaultdict(set)
+        self._names = Counter(slot.name for slot in recorded)
+        self._sizes = Counter(clue for slot in recorded for clue in slot.clues())
+        # For each name and shape, the arguments that each asyncio task has had.
+        self._tasks: dict[tuple[str, str], dict[str, set[str]]] = {}
         for slot in recorded:
             groups[slot.kind, slot.shape].append(slot)
-            for key in slot.apart_from_time(), *slot.clues():
+            for key in slot.apart_from_time(), slot.closure(), slot.item():
                 self._callers[key].add((slot.branch, slot.caller))
-            self._sizes.update([(slot.name,), *slot.clues()])
-            self._arguments[slot.name, slot.shape, slot.branch].add(slot.argument)
+            tasks = self._tasks.setdefault((slot.name, slot.shape), defaultdict(set))
+            tasks[slot.branch].add(slot.argument)
         self._named = {key for key, group in groups.items() if _inputs_name_items(group)}
 
     def choose(self, call: Slot, candidates: Iterable[Slot], own: set[int] | None) -> Slot | None:
@@ -100,40 +110,48 @@ class Twins:
         is_unique = call.timeless and len(self._callers[key := call.apart_from_time()]) == 1
         if is_unique and (same := [slot for slot in free if slot.apart_from_time() == key]):
             return same
-        if call.branch and (call.name, call.shape) in self._shapes:
+        if call.branch and (call.name, call.shape) in self._tasks:
             # Tasks start in a fixed order more often than they reach their calls in one.
             return [s for s in free if s.shape == call.shape and s.branch == call.branch]
         return [slot for slot in free if slot.caller == call.caller]
 
-    def is_other_item(self, call: Slot, slot: Slot, is_used: bool) -> bool | None:
+    def is_other_item(self, call: Slot, slot: Slot) -> bool | None:
         """Judges a slot whose input differs from the call's. Returns None if no clue decides."""
-        clues = [*zip(call.clues(), slot.clues(), strict=True)]
-        for own, recorded in clues:
-            if own[-1] and self._sizes[own]:
+        for own, recorded in zip(call.clues(), slot.clues(), strict=True):
+            if own.value and self._sizes[own]:
                 if own != recorded:
                     return True
-                if self._sizes[own] == 1 < self._sizes[call.name,]:
+                if self._sizes[own] == 1 < self._names[call.name]:
                     return False
-        if not is_used or call.argument == slot.argument:
-            return None
-        # A new argument means a new item if the closure is new too, or if a worker takes many.
-        own, recorded = clues[-2]
-        has_own_closure = own != recorded and len(self._callers[recorded]) == 1
-        has_many = len(self._arguments[slot.name, slot.shape, slot.branch]) > 1
-        return has_own_closure or (has_many and is_worker()) or None
+        return None
+
+    def is_new_item(self, call: Slot, slot: Slot) -> bool:
+        """A new argument means one if the closure is new too, or if a pool's worker has it."""
+        if call.argument == slot.argument or self._names[call.name] == 1:
+            return False
+        if call.closure() != slot.closure() and len(self._callers[slot.closure()]) == 1:
+            return True
+        tasks = self._tasks[slot.name, slot.shape]
+        return len(tasks) > 1 and len(tasks[slot.branch]) > 1 and is_worker()
 
     def is_reserved(self, call: Slot, slot: Slot) -> bool:
-        """Whether the call is for a new item, while another task works on that of the slot."""
-        own, recorded = call.clues()[-1], slot.clues()[-1]
-        is_new = not self._sizes[own] and len(self._callers[recorded]) == 1
-        return is_new and is_with_another_task(slot.argument)
+        """Whether the call has a new argument, while another task has that of the slot."""
+        return (
+            not self._sizes[call.item()]
+            and len(self._callers[slot.item()]) == 1
+            and self.is_other_item(call, slot) is not False
+            and is_with_another_task(slot.argument)
+        )
 
-    def has_moved(self, call: Slot, free: list[Slot]) -> bool:
-        """Whether the task that had this item before has made the call with other ids."""
-        key = call.apart_from_ids()
+    def has_moved(self, call: Slot, free: list[Slot], inputs_change: bool) -> bool:
+        """Whether a call that another asyncio task has made may be this one."""
+        key = call.shape, call.argument, call.idless
+        alike = [slot for slot in free if (slot.shape, slot.argument, slot.idless) == key]
+        if inputs_change:
+            return bool(call.branch and alike)
         return (
             bool(call.idless and call.argument)
-            and any(slot.apart_from_ids() == key for slot in free)
+            and any(slot.closure() == call.closure() for slot in alike)
             and not is_with_another_task(call.argument)
         )
 
