@@ -17,7 +17,7 @@ from caxton._log import describe
 from caxton._runtime import Job, start_io
 from caxton.errors import FinalFailure, OperationFailed
 from caxton.langgraph._served.captures import Captures
-from caxton.langgraph._served.except_clauses import is_handling
+from caxton.langgraph._served.except_clauses import has_shared, is_handling
 from caxton.langgraph._served.items import Digests, Items, is_with_another_task
 from caxton.langgraph._served.slots import Slot, Twins
 
@@ -223,6 +223,12 @@ class Calls:
         for key, error in list(self._errors.items()):
             if (found := found or error in causes) and self.notes.get(key):
                 self.note(key, None)
+
+    def unhandled_after(self, fatal: BaseException) -> list[str]:
+        """Returns the operations whose failures have ended further calls, as in a `gather`."""
+        later = dropwhile(lambda error: error is not fatal, list(self._errors.values()))
+        failures = (each for each in later if isinstance(each, OperationFailed))
+        return [] if has_shared(fatal) else [e.key for e in failures if not has_shared(e)]
 
     def raise_kept_failure(self, kind: str, number: int) -> None:
         if kept := self.notes.get(f"failure/{kind}/{number}"):

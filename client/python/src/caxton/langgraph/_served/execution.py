@@ -217,6 +217,7 @@ class Execution:
                 parent.failed_keys.pop(task.namespace, None)
                 # LangGraph raises only one of the failures, but a resume must retry them all.
                 if keys:
+                    together.update(node.calls.unhandled_after(error))
                     vars(error)["_nested"] = sorted(together - keys)
 
     def _fail_call(self, caller: Node, kind: str, number: int, error: Exception) -> None:
