@@ -272,19 +272,20 @@ def paying(provider):
     return pay
 
 
-def test_a_new_item_may_start_at_the_position_of_a_recorded_one(app):
-    pay, passes = paying(provider := Provider()), ["ab", "acb"]
+def test_a_changed_input_is_not_paid_again_when_the_first_arguments_rotate(app):
+    pay, passes, hosts = paying(provider := Provider()), [], itertools.cycle(["eu", "us", "asia"])
 
-    async def handle(item):
-        return await pay(item)
+    async def handle(host, item):
+        await pay(item, item == "b" and len(passes))
 
     async def node(_):
-        paid = await asyncio.gather(*map(handle, passes.pop(0)))
+        passes.append(1)
+        await asyncio.gather(*(handle(next(hosts), each) for each in "ab"))
         interrupt("Close?")
-        return {"items": paid}
 
-    assert approved(app, node)["items"] == [*"acb"]
-    assert sorted(provider.calls) == [*"abc"]
+    with pytest.raises(RunFailed, match="another order"):
+        approved(app, node)
+    assert sorted(provider.calls) == ["a", "b"]
 
 
 @pytest.mark.long

@@ -213,7 +213,7 @@ def test_successive_tool_nodes_are_not_parallel_in_a_replay(app):
 
 
 @pytest.mark.parametrize(
-    "way", ["gather", *(pytest.param(w, marks=pytest.mark.long) for w in ["sync", "bank"])]
+    "way", ["gather", *(pytest.param(w, marks=pytest.mark.long) for w in ["flag", "late"])]
 )
 def test_one_resume_retries_every_task_that_failed_without_a_fallback(app, way):
     down, paid, begun = {1, 3}, [], set()
@@ -236,28 +236,27 @@ def test_one_resume_retries_every_task_that_failed_without_a_fallback(app, way):
         await current_run().effect(f"pay-{item}", send, item)
 
     @task
-    def pay_sync(item):
-        current_run().sync.effect(f"pay-{item}", lambda call: asyncio.run(send(call, item)))
-
-    @task
     async def bank(item):
         paid.append(item)
 
     async def settle(item):
-        try:
-            await pay(item)
-        except EffectFailed:
+        paying, has_failed = pay(item), way == "late"
+        if way == "late":
+            await until_async(lambda: len(begun) == 5)
+        else:
+            try:
+                await paying
+            except EffectFailed:
+                has_failed = True
+        if has_failed:
             await bank(item)
 
     async def node(_):
-        await asyncio.gather(*(settle(n) if (way, n) == ("bank", 3) else pay(n) for n in range(5)))
+        calls = [pay(n) for n in range(5) if n != 3]
+        calls.append(pay(3) if way == "gather" else await settle(3))
+        await asyncio.gather(*filter(None, calls))
 
-    def node_sync(_):
-        for future in [*map(pay_sync, range(5))]:
-            future.result()
-
-    graph = parallel(n=node_sync if way == "sync" else node).compile()
-    served = serve_graph(app, graph, name="g")
+    served = serve_graph(app, parallel(n=node).compile(), name="g")
     with app.worker():
         with pytest.raises(RunFailed):
             (handle := served.submit_sync({"items": []})).result_sync(30)

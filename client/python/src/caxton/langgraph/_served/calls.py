@@ -18,7 +18,7 @@ from caxton._runtime import Job, start_io
 from caxton.errors import FinalFailure, OperationFailed
 from caxton.langgraph._served.captures import Captures
 from caxton.langgraph._served.except_clauses import has_shared, is_handling
-from caxton.langgraph._served.items import Digests, Items, is_with_another_task
+from caxton.langgraph._served.items import Digests, Items, is_with_another_task, is_worker
 from caxton.langgraph._served.slots import Slot, Twins
 
 Notes = dict[str, Any]
@@ -44,6 +44,8 @@ class Calls:
         # The run is a fork, and calls of this node may have finished in its original.
         self.inherits_results = False
         self.has_new_ids = False
+        # One of its tasks has begun, and the node has since started something, perhaps a fallback.
+        self.has_begun = self._has_continued = False
         self.captures = Captures()
         self.notes = {
             key: value for number in sorted(saved) for key, value in saved[number].items()
@@ -94,7 +96,7 @@ class Calls:
             if slot := self._match(call, nodes, items.find(variables)):
                 self._free[name].remove(slot)
                 self._twins.matched(call, slot)
-                if slot.input == call.input:
+                if (slot.input, slot.argument) == (call.input, call.argument):
                     self._unchanged.add(name)
                 self._reached[name, slot.caller, call.caller] = slot.place
             # A RetryPolicy runs the calls again, but they keep their keys.
@@ -147,8 +149,8 @@ class Calls:
             raise FinalFailure(_REORDERED)
         free = [s for s in free if not self._lost_its_cause("fallback", s)]
         own = self._twins.earlier(call, free)
-        if name in self._unchanged and not self._lent[name]:
-            # The inputs have proved to be constant, so a new one is that of a new item.
+        if name in self._unchanged and not self._lent[name] and is_worker():
+            # A pool's inputs have proved to be constant, so a new one is that of a new item.
             own = [*dropwhile(lambda slot: self._twins.is_reserved(call, slot), own)]
         if not own and self._twins.has_moved(call, free, bool(self._lent[name])):
             raise FinalFailure(_REORDERED)
@@ -212,6 +214,7 @@ class Calls:
 
     def keep_failures(self) -> None:
         """The node has continued after these, for example with a fallback."""
+        self._has_continued |= self.has_begun
         for key, error in list(self._errors.items()):
             # A failed step or effect is already in the history.
             if not isinstance(error, OperationFailed) and not self.notes.get(key):
@@ -225,10 +228,13 @@ class Calls:
                 self.note(key, None)
 
     def unhandled_after(self, fatal: BaseException) -> list[str]:
-        """Returns the operations whose failures have ended further calls, as in a `gather`."""
-        later = dropwhile(lambda error: error is not fatal, list(self._errors.values()))
+        """Returns the failed operations of further tasks, if all were started together."""
+        if not self.has_begun or self._has_continued or has_shared(fatal):
+            return []
+        errors = [e for key, e in list(self._errors.items()) if key.startswith("failure/task/")]
+        later = dropwhile(lambda error: error is not fatal, errors)
         failures = (each for each in later if isinstance(each, OperationFailed))
-        return [] if has_shared(fatal) else [e.key for e in failures if not has_shared(e)]
+        return [each.key for each in failures if not has_shared(each)]
 
     def raise_kept_failure(self, kind: str, number: int) -> None:
         if kept := self.notes.get(f"failure/{kind}/{number}"):

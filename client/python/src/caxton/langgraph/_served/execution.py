@@ -185,6 +185,7 @@ class Execution:
             try:
                 if task.is_call:
                     await parent.owner.calls.flush()
+                    parent.owner.calls.has_begun = True
                     parent.owner.calls.raise_kept_failure("task", task.position[0])
                 return await self._run(node, task)
             except GraphBubbleUp:
