@@ -13,6 +13,8 @@ from traceback import walk_stack
 from types import CodeType, CoroutineType, FrameType
 from typing import Any
 
+from caxton._engine.blocked import awaited_by
+
 _FRAMEWORKS = {"caxton", "pydantic_ai", "agents", "anyio"}
 _LIBRARIES = {*_FRAMEWORKS, *sys.stdlib_module_names}
 _ENGINE = ("caxton._runtime", "caxton._engine", "caxton._worker")
@@ -118,7 +120,7 @@ def _callers() -> Iterator[FrameType]:
 
 def _suspended(coroutine: object) -> Iterator[FrameType]:
     if isinstance(coroutine, CoroutineType) and coroutine.cr_frame:
-        yield from _suspended(coroutine.cr_await)
+        yield from _suspended(awaited_by(coroutine))
         yield coroutine.cr_frame
 
 

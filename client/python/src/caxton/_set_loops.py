@@ -7,6 +7,8 @@ from operator import length_hint
 from types import CoroutineType
 from typing import Any, cast
 
+from caxton._engine.blocked import awaited_by
+
 _SET_ITERATOR = type(iter(set[object]()))
 
 
@@ -33,4 +35,4 @@ def _members(holder: object) -> Iterator[object]:
         elif type(each) in (_SET_ITERATOR, enumerate) or each is frame:
             yield from _members(each)
     if isinstance(holder, CoroutineType):
-        yield from _members(holder.cr_await)
+        yield from _members(awaited_by(holder))

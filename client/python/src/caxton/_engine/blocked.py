@@ -110,8 +110,13 @@ def waits_only_for(task: Any, own: set[object]) -> bool:
             names = frame.f_locals
             futures = names.get("fs") or getattr(names.get("self"), "_todo", None)
             return futures is not None and all(_is_own(each, own) for each in list(futures))
-        coroutine = coroutine.cr_await
+        coroutine = awaited_by(coroutine)
     return False
+
+
+def awaited_by(coroutine: Any) -> Any:
+    """Python 3.11 reads `cr_await` of a running coroutine from an invalid stack, and may crash."""
+    return None if coroutine.cr_running else coroutine.cr_await
 
 
 def _is_own(future: Any, own: set[object]) -> bool:

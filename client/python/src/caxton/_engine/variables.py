@@ -8,6 +8,8 @@ from types import FrameType
 from typing import Any, NamedTuple
 from uuid import UUID
 
+from caxton._engine.blocked import awaited_by
+
 _LIBRARIES = {*sys.stdlib_module_names, "anyio", "caxton", "deepagents", "langsmith", "pydantic"}
 _ID_FIELDS = ("id", "key", "name", "email")
 # The references of the frame, of a variable and of getrefcount. The user or a debugger has none.
@@ -36,7 +38,7 @@ def coroutine_variables(coroutine: Any) -> Iterator[Variable]:
     """Includes those of the coroutines that it awaits, unless it is running."""
     while frame := getattr(coroutine, "cr_frame", None):
         yield from _variables(frame)
-        coroutine = coroutine.cr_await
+        coroutine = awaited_by(coroutine)
 
 
 def _variables(frame: FrameType) -> Iterator[Variable]:

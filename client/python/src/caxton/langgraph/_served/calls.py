@@ -149,7 +149,7 @@ class Calls:
             raise FinalFailure(_REORDERED)
         free = [s for s in free if not self._lost_its_cause("fallback", s)]
         own = self._twins.earlier(call, free)
-        if name in self._unchanged and not self._lent[name] and is_worker():
+        if own and name in self._unchanged and not self._lent[name] and is_worker():
             # A pool's inputs have proved to be constant, so a new one is that of a new item.
             own = [*dropwhile(lambda slot: self._twins.is_reserved(call, slot), own)]
         if not own and self._twins.has_moved(call, free, bool(self._lent[name])):
