@@ -10,7 +10,6 @@ from contextlib import contextmanager, nullcontext
 import pytest
 from langchain.agents import create_agent
 from langchain_core.messages import AIMessage
-from langgraph.func import task
 from langgraph.prebuilt import ToolNode
 from replays import replay
 from scripted_chat import ScriptedChat, calling
@@ -210,57 +209,3 @@ def test_successive_tool_nodes_are_not_parallel_in_a_replay(app):
         handle.resume_sync()
         handle.result_sync(30)
     assert paid == ["bank"]
-
-
-@pytest.mark.parametrize(
-    "way", ["gather", *(pytest.param(w, marks=pytest.mark.long) for w in ["flag", "late"])]
-)
-def test_one_resume_retries_every_task_that_failed_without_a_fallback(app, way):
-    down, paid, begun = {1, 3}, [], set()
-
-    async def send(call, item):
-        begun.add(item)
-        await until_async(lambda: len(begun) == 5)
-        # The failures come in a fixed order, and a success follows each.
-        await until_async(lambda: not down or item - 1 not in down or failed(item - 1))
-        if item in down:
-            await until_async(lambda: item == 1 or 2 in paid)
-            raise ConnectionRefusedError
-        paid.append(item)
-
-    def failed(item):
-        return any(key.endswith(f"pay-{item}") for key in [*current_run()._live.history.failures])
-
-    @task
-    async def pay(item):
-        await current_run().effect(f"pay-{item}", send, item)
-
-    @task
-    async def bank(item):
-        paid.append(item)
-
-    async def settle(item):
-        paying, has_failed = pay(item), way == "late"
-        if way == "late":
-            await until_async(lambda: len(begun) == 5)
-        else:
-            try:
-                await paying
-            except EffectFailed:
-                has_failed = True
-        if has_failed:
-            await bank(item)
-
-    async def node(_):
-        calls = [pay(n) for n in range(5) if n != 3]
-        calls.append(pay(3) if way == "gather" else await settle(3))
-        await asyncio.gather(*filter(None, calls))
-
-    served = serve_graph(app, parallel(n=node).compile(), name="g")
-    with app.worker():
-        with pytest.raises(RunFailed):
-            (handle := served.submit_sync({"items": []})).result_sync(30)
-        down.clear()
-        handle.resume_sync()
-        handle.result_sync(30)
-    assert sorted(paid) == [*range(5)]

@@ -102,7 +102,7 @@ def waits_only_for(task: Any, own: set[object]) -> bool:
     if _is_own(getattr(task, "_fut_waiter", None), own):
         return True
     coroutine = task.get_coro()
-    while frame := getattr(coroutine, "cr_frame", None):
+    while not getattr(coroutine, "cr_running", True) and (frame := coroutine.cr_frame):
         module = frame.f_globals.get("__name__")
         if module == "asyncio.taskgroups":
             return True

@@ -17,7 +17,7 @@ from caxton._log import describe
 from caxton._runtime import Job, start_io
 from caxton.errors import FinalFailure, OperationFailed
 from caxton.langgraph._served.captures import Captures
-from caxton.langgraph._served.except_clauses import has_shared, is_handling
+from caxton.langgraph._served.except_clauses import is_handling
 from caxton.langgraph._served.items import Digests, Items, is_with_another_task, is_worker
 from caxton.langgraph._served.slots import Slot, Twins
 
@@ -44,8 +44,6 @@ class Calls:
         # The run is a fork, and calls of this node may have finished in its original.
         self.inherits_results = False
         self.has_new_ids = False
-        # One of its tasks has begun, and the node has since started something, perhaps a fallback.
-        self.has_begun = self._has_continued = False
         self.captures = Captures()
         self.notes = {
             key: value for number in sorted(saved) for key, value in saved[number].items()
@@ -214,7 +212,6 @@ class Calls:
 
     def keep_failures(self) -> None:
         """The node has continued after these, for example with a fallback."""
-        self._has_continued |= self.has_begun
         for key, error in list(self._errors.items()):
             # A failed step or effect is already in the history.
             if not isinstance(error, OperationFailed) and not self.notes.get(key):
@@ -226,15 +223,6 @@ class Calls:
         for key, error in list(self._errors.items()):
             if (found := found or error in causes) and self.notes.get(key):
                 self.note(key, None)
-
-    def unhandled_after(self, fatal: BaseException) -> list[str]:
-        """Returns the failed operations of further tasks, if all were started together."""
-        if not self.has_begun or self._has_continued or has_shared(fatal):
-            return []
-        errors = [e for key, e in list(self._errors.items()) if key.startswith("failure/task/")]
-        later = dropwhile(lambda error: error is not fatal, errors)
-        failures = (each for each in later if isinstance(each, OperationFailed))
-        return [each.key for each in failures if not has_shared(each)]
 
     def raise_kept_failure(self, kind: str, number: int) -> None:
         if kept := self.notes.get(f"failure/{kind}/{number}"):

@@ -185,7 +185,6 @@ class Execution:
             try:
                 if task.is_call:
                     await parent.owner.calls.flush()
-                    parent.owner.calls.has_begun = True
                     parent.owner.calls.raise_kept_failure("task", task.position[0])
                 return await self._run(node, task)
             except GraphBubbleUp:
@@ -218,7 +217,6 @@ class Execution:
                 parent.failed_keys.pop(task.namespace, None)
                 # LangGraph raises only one of the failures, but a resume must retry them all.
                 if keys:
-                    together.update(node.calls.unhandled_after(error))
                     vars(error)["_nested"] = sorted(together - keys)
 
     def _fail_call(self, caller: Node, kind: str, number: int, error: Exception) -> None:
