@@ -1,5 +1,7 @@
 """A graph that waits at an interrupt continues on changed code, or fails clearly."""
 
+import asyncio
+
 import pytest
 from langchain_core.messages import AIMessage
 from langgraph.func import entrypoint, task
@@ -180,6 +182,37 @@ def test_a_marker_of_a_new_run_ignores_the_calls_of_finished_steps_and_tools(app
 
     deploy(app, {"node": node}, {"node": node})
     assert seen == [1, 1]
+
+
+@pytest.mark.parametrize("is_old", [False, True])
+@pytest.mark.parametrize("way", ["task", "effect"])
+def test_a_marker_in_a_gather_asks_only_whether_its_own_task_has_passed_it(app, way, is_old):
+    paid = []
+
+    async def pay(name):
+        if way == "task":
+            return await payment(paid, name, way)()
+        await current_run().effect(name, lambda _: paid.append(name))
+
+    def order(has_marker):
+        async def handle(item, limit):
+            async with limit:
+                await current_run().uuid(f"request-{item}")
+                if item == 0:
+                    interrupt("Buy?")
+                switched = has_marker and await current_run().version(f"provider-{item}", 1)
+                await pay(f"{'new' if switched else 'old'}-{item}")
+
+        async def node(state):
+            limit = asyncio.Semaphore(1)
+            tasks = [handle(item, limit) for item in range(3)]
+            if stop := (await asyncio.gather(*tasks, return_exceptions=True))[0]:
+                raise stop
+
+        return {"order": node}
+
+    deploy(app, order(not is_old), order(True))
+    assert sorted(paid) == ["new-0", *(f"{'old' if is_old else 'new'}-{n}" for n in (1, 2))]
 
 
 def test_the_check_accepts_a_graph_that_returns_messages(app, caxton_server):

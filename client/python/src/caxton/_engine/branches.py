@@ -68,6 +68,8 @@ class Branch:
         self.task: weakref.ref[asyncio.Task[Any]] | None = None
         # It or a descendant has made a call that the next execution of its node makes too.
         self.has_called = False
+        # That of its place, if it is an asyncio task.
+        self.path: tuple[tuple[str, int], ...] = ()
         # What it and its descendants wait for, each with the branch that waits.
         self._waits: set[tuple[Wait, Branch]] = set()
         # The waits that it has given up on, each with the moment.

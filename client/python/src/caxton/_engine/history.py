@@ -1,6 +1,7 @@
 """The entries of a run that one invocation of its handler knows."""
 
 from collections.abc import Sequence
+from itertools import accumulate
 
 from caxton._engine.keys import RETRY
 from caxton._protocol import Message, pb
@@ -127,12 +128,13 @@ class History:
             for entry in self.begun_in(key + "/")
         )
 
-    def has_unreached(self, prefix: str) -> bool:
+    def has_unreached(self, prefix: str, ignored: set[str]) -> bool:
         """Whether the entries without a turn show that an earlier pass got further."""
         return any(
             entry.key.startswith(prefix)
             and entry.key not in self.reached
             and not self._is_nested(entry, prefix)
+            and ignored.isdisjoint(accumulate(entry.key.split("/"), "{}/{}".format))
             for entry in self._without_turn
         )
 

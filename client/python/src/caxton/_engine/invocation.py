@@ -394,6 +394,7 @@ class Invocation:
                 operation.origin.outer_turn = outer.outer_turn or outer.turn
             elif scope.framework:
                 operation.origin.outer_turn = scope.framework.unseen_failure()
+                scope.framework.began(key)
             if scope.has_joined_threads():
                 operation.origin.after_threads = True
             if scope.queue.passed and not scope.owner and "caxton-" not in key:

@@ -102,6 +102,7 @@ def fork(function: str, site: int) -> Place:
             batch.append(branch)
             path = (*path, (function, number))[-_PATH_MAX:]
             started = {**started, function: (number + 1, site, batch)}
+        branch.path = path
     place.set(Place(after, enclosing=here.enclosing, branch=branch, path=path, variables=variables))
     return here._replace(tasks=here.tasks + 1, started=started)
 

@@ -42,7 +42,13 @@ class Framework(Protocol):
     def failed(self, error: OperationFailed) -> None:
         """Notes the exception that the code gets for a recorded failure."""
 
-    def has_unreached(self) -> bool:
+    def began(self, key: str) -> None:
+        """Notes an operation that is outside any step or effect."""
+
+    def of_other_tasks(self) -> set[str]:
+        """Returns the keys of the records that tasks beside the calling one have made."""
+
+    def has_unreached(self, ignored: set[str]) -> bool:
         """Whether its own records show that the calling code once got further."""
 
     def unseen_failure(self) -> int:

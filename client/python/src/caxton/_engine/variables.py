@@ -41,10 +41,13 @@ def coroutine_variables(coroutine: Any) -> Iterator[Variable]:
         coroutine = awaited_by(coroutine)
 
 
-def _variables(frame: FrameType) -> Iterator[Variable]:
+def is_library(frame: FrameType) -> bool:
     package = str(frame.f_globals.get("__name__")).partition(".")[0]
-    is_library = package in _LIBRARIES or package.startswith(("langchain", "langgraph"))
-    if not is_library and (code := frame.f_code).co_flags & CO_OPTIMIZED:
+    return package in _LIBRARIES or package.startswith(("langchain", "langgraph"))
+
+
+def _variables(frame: FrameType) -> Iterator[Variable]:
+    if not is_library(frame) and (code := frame.f_code).co_flags & CO_OPTIMIZED:
         arguments = code.co_varnames[: code.co_argcount + code.co_kwonlyargcount]
         for name, value in _locals(frame):
             for field, plain in _plain_values(name, value):

@@ -304,11 +304,13 @@ class Run(RunContext):
                 return 0
             operation = self._begin(key, pb.ENTRY_KIND_VALUE)
             scope.queue.add_marker(operation.key)
-            is_behind = scope.framework and scope.framework.has_unreached()
+            framework = None if live.history.settled(operation.key) else scope.framework
+            ignored = framework.of_other_tasks() if framework else set()
+            is_behind = framework and framework.has_unreached(ignored)
 
         def fresh() -> bytes:
-            passed = operation.origin.inserted_at or is_behind or live.history.has_unreached(prefix)
-            return b"%d" % (0 if passed else current)
+            passed = operation.origin.inserted_at or is_behind
+            return b"%d" % (0 if passed or live.history.has_unreached(prefix, ignored) else current)
 
         entry = await call_local(live, operation, lambda: steps.value(live, operation, fresh))
         return int(entry.result)

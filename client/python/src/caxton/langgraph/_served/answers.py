@@ -17,6 +17,7 @@ from caxton.langgraph._records import digest
 from caxton.langgraph._served import loops
 from caxton.langgraph._served.identity import canonical, fingerprint, without_now
 from caxton.langgraph._served.nodes import Node
+from caxton.langgraph._served.task_records import note_task
 from caxton.langgraph.interrupts import InterruptHandler
 from caxton.run.run import Run
 
@@ -71,9 +72,10 @@ class Answers:
         nodes = {each.id: each.id.partition("-")[0] for each in interrupts}
         return bool({*nodes.values()} - {nodes[id] for id in nodes if id not in self.known})
 
-    def has_unused(self, node: Node, visit: str) -> bool:
-        answered = self._by_asker.get(fingerprint(node.key, visit)[:12], [])
-        return any("-".join(each) not in node.round().used_answers for each in answered[-1:])
+    def has_unused(self, node: Node, visit: str, ignored: set[str]) -> bool:
+        answered = map("-".join, self._by_asker.get(fingerprint(node.key, visit)[:12], []))
+        own = [each for each in answered if each not in ignored]
+        return any(each not in node.round().used_answers for each in own[-1:])
 
     def take(self, node: Node, visit: str, value: Any, schema: Any) -> Any:
         """Implements `interrupt`."""
@@ -118,6 +120,8 @@ class Answers:
             )
         elif changes:
             self._prefaces[id] = "The request has changed since the last answer.\n\n"
+        if node.owner is node:
+            note_task(node.calls, id)
         own.raised[id] = Interrupt(
             value, id, response_schema=adapter.json_schema() if adapter else schema
         )

@@ -34,6 +34,7 @@ from caxton.langgraph._served.sibling_failures import SiblingFailures
 from caxton.langgraph._served.slots import Slot
 from caxton.langgraph._served.streaming import Streams
 from caxton.langgraph._served.task_order import TaskOrder
+from caxton.langgraph._served.task_records import note_task, of_other_tasks
 from caxton.langgraph._served.timeline import Timeline
 from caxton.langgraph._served.tool_calls import check_key, with_call_id
 
@@ -86,13 +87,23 @@ class Execution:
     def failed(self, error: OperationFailed) -> None:
         self._failures.raised[error.key] = error
 
-    def has_unreached(self) -> bool:
+    def began(self, key: str) -> None:
+        if (node := calling_node()) and node.parent and node.owner is node:
+            note_task(node.calls, key)
+
+    def of_other_tasks(self) -> set[str]:
+        node = calling_node()
+        return of_other_tasks(node.calls) if node and node.parent and node.owner is node else set()
+
+    def has_unreached(self, ignored: set[str]) -> bool:
         if not (node := calling_node()) or not node.parent:
             return False
         visit = self._timeline.visit(node.owner)
         calls = node.owner.calls
-        makers = {calls.notes.get(f"by/{each}", node.owner.key) for each in list(calls.unclaimed)}
-        return node.key in makers or self._answers.has_unused(node, visit)
+        makers = {
+            calls.notes.get(f"by/{each}", node.owner.key) for each in calls.unclaimed - ignored
+        }
+        return node.key in makers or self._answers.has_unused(node, visit, ignored)
 
     def unseen_failure(self) -> int:
         return self._failures.first_unseen()
@@ -168,6 +179,7 @@ class Execution:
             slot = node.claim(call, within.key if within else "")
         except FinalFailure as swapped:
             raise self._live.fail(swapped) from None
+        self.began(f"call/{slot.name}/{slot.place}")
         # A finished step or tool is skipped with its calls, so a marker must not count those.
         maker = "" if within else node.key
         key = f"by/call/{slot.name}/{slot.place}"
