@@ -69,6 +69,11 @@ class Calls:
             await saving.wait()
             saving.result()
 
+    async def finish_writes(self) -> None:
+        """A node that has succeeded needs no more notes, but no write may outlive it."""
+        if saving := self._saving:
+            await saving.wait()
+
     def start_flush(self) -> Job[None] | None:
         with self._lock:
             if self._unsaved:

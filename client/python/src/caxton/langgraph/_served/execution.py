@@ -305,6 +305,7 @@ class Execution:
         elif live.root.closed:
             live.check()
         result = await self._execute(node, task)
+        await node.calls.finish_writes()
         now = time.monotonic()
         live.longest_call = max(live.longest_call, now - max(begun, live.root.waited_until))
         if not task.is_hidden and not node.is_foreign:

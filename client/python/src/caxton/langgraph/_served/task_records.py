@@ -4,11 +4,13 @@ Those do not show that the marker's own task has passed it.
 """
 
 import asyncio
-import linecache
 import re
 import sys
+import time
+from contextlib import suppress
 from functools import lru_cache
 from itertools import takewhile
+from pathlib import Path
 from traceback import walk_stack
 
 from caxton._engine import places
@@ -18,6 +20,7 @@ from caxton.langgraph._served.calls import Calls
 from caxton.langgraph._served.identity import fingerprint
 
 _NOTE = "task/"
+_STARTED = time.time()
 _MARKER = re.compile(r"\.version\(")
 
 
@@ -44,7 +47,7 @@ def of_other_tasks(calls: Calls) -> set[str]:
     return {
         key.removeprefix(_NOTE)
         for key, note in list(calls.notes.items())
-        if key.startswith(_NOTE) and not files.isdisjoint(note[1])
+        if key.startswith(_NOTE) and files.issubset(note[1])
         if any(tuple(note[0][: end + 1]) in others for end in range(len(note[0])))
     }
 
@@ -68,5 +71,9 @@ def _marked_files() -> list[str]:
 
 @lru_cache(maxsize=1024)
 def _digest(file: str) -> str:
-    source = "".join(linecache.getlines(file))
-    return fingerprint(source)[:8] if _MARKER.search(source) else ""
+    with suppress(OSError):
+        source = (path := Path(file)).read_text(errors="replace")
+        # A file that was replaced after this process began may not be the code that it runs.
+        if _MARKER.search(source) and path.stat().st_ctime < _STARTED:
+            return fingerprint(source)[:8]
+    return ""
