@@ -15,6 +15,7 @@ final class DiskErrors {
         // In the middle of a start: a folder that cannot be looked at, and Ratis after a failed
         // read.
         || errorLine.contains("cannot be opened: java.nio.file.FileAlreadyExistsException")
+        || errorLine.contains("cannot be created: java.nio.file.FileAlreadyExistsException")
         || errorLine.endsWith("cannot be opened: Not marked!")
         || errorLine.contains("Input/output error");
   }

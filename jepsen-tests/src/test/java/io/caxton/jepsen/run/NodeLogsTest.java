@@ -58,7 +58,8 @@ class NodeLogsTest {
   @Test
   void shouldTakeAFailedDiskInTheMiddleOfAStartButNoOtherRefusal() throws IOException {
     String refusal = AT + "ERROR [main] i.c.s.ServerProcess - not started: cannot be opened: ";
-    says(refusal + "Not marked!", refusal + "java.nio.file.FileAlreadyExistsException: /d/raft");
+    String exists = "java.nio.file.FileAlreadyExistsException: /d/raft";
+    says(refusal + "Not marked!", refusal + exists, refusal.replace("opened", "created") + exists);
     assertThat(check("power-loss").answer()).isEqualTo(Verdict.Answer.VALID);
     assertThat(check("kill").answer()).isEqualTo(Verdict.Answer.INVALID);
 

@@ -68,7 +68,8 @@ public final class ProxyNet implements Net {
     while (!server.isClosed()) {
       try {
         Socket dialled = server.accept();
-        Thread.ofVirtual().start(() -> connect(dialled, host, to));
+        // Reading /proc would occupy a carrier thread, and so stall all links on a busy machine.
+        Thread.ofPlatform().daemon().start(() -> connect(dialled, host, to));
       } catch (IOException closed) {
         return;
       }
