@@ -1,6 +1,7 @@
 """A graph that waits at an interrupt continues on changed code, or fails clearly."""
 
 import asyncio
+import runpy
 
 import pytest
 from langchain_core.messages import AIMessage
@@ -213,6 +214,35 @@ def test_a_marker_in_a_gather_asks_only_whether_its_own_task_has_passed_it(app, 
 
     deploy(app, order(not is_old), order(True))
     assert sorted(paid) == ["new-0", *(f"{'old' if is_old else 'new'}-{n}" for n in (1, 2))]
+
+
+def test_a_marker_in_a_reloaded_file_counts_the_records_of_all_tasks(app, tmp_path):
+    paid = []
+    (file := tmp_path / "flags.py").write_text(
+        "async def switched(run):\n    return await run.version('provider', 1)\n"
+    )
+    switched = runpy.run_path(str(file))["switched"]
+
+    def order(is_new):
+        async def handle(job, limit):
+            async with limit:
+                if job == "ask":
+                    interrupt("Ship?")
+                if job == "pay":
+                    name = "new" if is_new and await switched(current_run()) else "old"
+                    await current_run().effect(name, lambda _: paid.append(name))
+
+        async def node(state):
+            limit = asyncio.Semaphore(1)
+            jobs = ["pay", "ask", "skip"] if is_new else ["skip", "ask", "pay"]
+            tasks = [handle(job, limit) for job in jobs]
+            if stop := (await asyncio.gather(*tasks, return_exceptions=True))[1]:
+                raise stop
+
+        return {"order": node}
+
+    deploy(app, order(False), order(True))
+    assert paid == ["old"]
 
 
 def test_the_check_accepts_a_graph_that_returns_messages(app, caxton_server):

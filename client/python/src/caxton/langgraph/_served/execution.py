@@ -179,12 +179,12 @@ class Execution:
             slot = node.claim(call, within.key if within else "")
         except FinalFailure as swapped:
             raise self._live.fail(swapped) from None
-        self.began(f"call/{slot.name}/{slot.place}")
         # A finished step or tool is skipped with its calls, so a marker must not count those.
         maker = "" if within else node.key
         key = f"by/call/{slot.name}/{slot.place}"
         if maker != node.owner.key and key not in node.owner.calls.notes:
             node.owner.calls.note(key, maker)
+        self.began(f"call/{slot.name}/{slot.place}")
         return slot
 
     async def run(self, task: hooks.Task) -> Any:

@@ -64,16 +64,17 @@ def _marked_files() -> list[str]:
     """Returns digests of the user's files on the calling task's stack that contain a marker."""
     frames = (frame for frame, _ in walk_stack(sys._getframe()))
     own = takewhile(lambda frame: frame.f_globals.get("__name__") != "asyncio.events", frames)
-    return sorted(
-        {_digest(frame.f_code.co_filename) for frame in own if not is_library(frame)} - {""}
-    )
+    digests = {_digest(frame.f_code.co_filename) for frame in own if not is_library(frame)}
+    return [] if None in digests else sorted(filter(None, digests))
 
 
 @lru_cache(maxsize=1024)
-def _digest(file: str) -> str:
+def _digest(file: str) -> str | None:
     with suppress(OSError):
         source = (path := Path(file)).read_text(errors="replace")
         # A file that was replaced after this process began may not be the code that it runs.
-        if _MARKER.search(source) and path.stat().st_ctime < _STARTED:
+        if path.stat().st_ctime >= _STARTED:
+            return None
+        if _MARKER.search(source):
             return fingerprint(source)[:8]
     return ""
