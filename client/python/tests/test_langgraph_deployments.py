@@ -2,6 +2,7 @@
 
 import asyncio
 import runpy
+import time
 
 import pytest
 from langchain_core.messages import AIMessage
@@ -216,12 +217,19 @@ def test_a_marker_in_a_gather_asks_only_whether_its_own_task_has_passed_it(app, 
     assert sorted(paid) == ["new-0", *(f"{'old' if is_old else 'new'}-{n}" for n in (1, 2))]
 
 
-def test_a_marker_in_a_reloaded_file_counts_the_records_of_all_tasks(app, tmp_path):
+def test_a_marker_in_a_reloaded_file_counts_the_records_of_all_tasks(app, tmp_path, monkeypatch):
+    """This test file is on the stack too. It has markers and does not change."""
     paid = []
-    (file := tmp_path / "flags.py").write_text(
-        "async def switched(run):\n    return await run.version('provider', 1)\n"
-    )
-    switched = runpy.run_path(str(file))["switched"]
+
+    def load(provider):
+        (file := tmp_path / "pay.py").write_text(f"async def pay(run, by): await by({provider})")
+        return runpy.run_path(str(file))["pay"]
+
+    old = load("'old'")
+    monkeypatch.setattr("caxton.langgraph._served.task_records._STARTED", time.time())
+
+    async def by(name):
+        await current_run().effect(name, lambda _: paid.append(name))
 
     def order(is_new):
         async def handle(job, limit):
@@ -229,8 +237,8 @@ def test_a_marker_in_a_reloaded_file_counts_the_records_of_all_tasks(app, tmp_pa
                 if job == "ask":
                     interrupt("Ship?")
                 if job == "pay":
-                    name = "new" if is_new and await switched(current_run()) else "old"
-                    await current_run().effect(name, lambda _: paid.append(name))
+                    pay = load("'new' if await run.version('v', 1) else 'old'") if is_new else old
+                    await pay(current_run(), by)
 
         async def node(state):
             limit = asyncio.Semaphore(1)

@@ -184,6 +184,7 @@ class Execution:
         key = f"by/call/{slot.name}/{slot.place}"
         if maker != node.owner.key and key not in node.owner.calls.notes:
             node.owner.calls.note(key, maker)
+        # This may start a write, which must contain the note above.
         self.began(f"call/{slot.name}/{slot.place}")
         return slot
 

@@ -64,17 +64,16 @@ def _marked_files() -> list[str]:
     """Returns digests of the user's files on the calling task's stack that contain a marker."""
     frames = (frame for frame, _ in walk_stack(sys._getframe()))
     own = takewhile(lambda frame: frame.f_globals.get("__name__") != "asyncio.events", frames)
-    digests = {_digest(frame.f_code.co_filename) for frame in own if not is_library(frame)}
-    return [] if None in digests else sorted(filter(None, digests))
+    files = {frame.f_code.co_filename for frame in own if not is_library(frame)}
+    paths = [Path(file) for file in files if not file.startswith("<")]
+    with suppress(OSError):
+        # A file that has changed since the start may not be the code that this process runs.
+        if all(path.stat().st_ctime < _STARTED for path in paths):
+            return sorted(filter(None, map(_digest, paths)))
+    return []
 
 
 @lru_cache(maxsize=1024)
-def _digest(file: str) -> str | None:
-    with suppress(OSError):
-        source = (path := Path(file)).read_text(errors="replace")
-        # A file that was replaced after this process began may not be the code that it runs.
-        if path.stat().st_ctime >= _STARTED:
-            return None
-        if _MARKER.search(source):
-            return fingerprint(source)[:8]
-    return ""
+def _digest(path: Path) -> str:
+    source = path.read_text(errors="replace")
+    return fingerprint(source)[:8] if _MARKER.search(source) else ""
