@@ -49,22 +49,22 @@ def _can_be_retried(run, see):
 def _dependents(run, see, before):
     """The operations that were asked for with a digest that covers this observation."""
     # For each pass, the threads that know the outcome. The handler's own thread has no name.
-    informed, found = defaultdict(set), set()
+    informed, found = defaultdict(set), {}
     for e in run.events:
         if see["at"] <= e["at"] < before and e.get("scope") == see["scope"]:
             threads, thread = informed[pass_of(e)], e.get("speaker", "")
             if e["event"] == "see" and (threads or e["key"] == see["key"]):
                 threads.add(thread)
             elif e["event"] == "ask" and threads & {"", thread}:
-                found.add(e["key"])
-    # A replay asks again for what an earlier repair has kept.
+                found.setdefault(e["key"], e["at"])
+    # A replay, or the next try of a step or effect, asks again for what is already recorded.
     kept = {
         key
-        for key in found
+        for key, asked in found.items()
         if run.find("ask", key)[0]["at"] < see["at"]
-        and not any(see["at"] < e["at"] < before for e in run.starts(key))
+        and not any(asked < e["at"] < before for e in run.starts(key))
     }
-    return (found - kept) & run.operations
+    return (found.keys() - kept) & run.operations
 
 
 def _has_acted(run, outer, family, before):

@@ -93,6 +93,10 @@ def declined_anew(story):
     return story.call("held").add("raise", failure="anew").add("failed", failure="anew")
 
 
+def overlapping():
+    return Incident().ask("held").fails("pay")
+
+
 USED, TWO_KEYS = "8 outcome changed after a call used it", "5 two keys for one effect"
 CASES = [
     ("", declined().resume("pay").ok("pay")),
@@ -112,6 +116,8 @@ CASES = [
         "",
         Incident().ask("held").fails("pay").call("held").resume("pay").result("held", 2).ok("pay"),
     ),
+    ("", overlapping().call("held").ask("held").resume("pay").result("held", 2).ok("pay")),
+    (USED, overlapping().ask("held").call("held").resume("pay").result("held", 2).ok("pay")),
     (USED, fallback("held").ok("pay")),
     (USED, declined().ok("held").resume("pay").ok("pay")),
     (USED, declined().ask("held").call("held").resume("pay").ok("pay")),
