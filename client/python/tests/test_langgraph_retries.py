@@ -76,6 +76,41 @@ def test_a_retry_joins_the_calls_that_the_failed_round_has_left_running(app, see
 
 
 @pytest.mark.parametrize(
+    "seed", [0, *(pytest.param(n, marks=pytest.mark.long) for n in range(1, 20))]
+)
+def test_a_retry_joins_the_subgraphs_that_the_failed_round_has_left_running(app, seed):
+    print(f"seed {seed}")
+    rng, names = random.Random(seed), [f"pay-{i}-{n}" for i in range(6) for n in range(2)]
+    pay, mail_seconds = Provider("mail", "mail", rng.choice(names)), rng.choice([0, 0.2, 0.4])
+
+    def stages(name):
+        delays, waits = [rng.choice([0, 0.5]) for _ in range(5)], rng.random() < 0.5
+
+        async def prepare(state):
+            await asyncio.sleep(delays.pop() if delays else 0)
+
+        async def work(state):
+            if waits:
+                await current_run().sleep("cool", 0.7)
+            await pay(name)
+
+        return (f"before-{name}", prepare), (name, work)
+
+    def chain(one, other):
+        graph = StateGraph(State).add_sequence([*stages(one), *stages(other)])
+        return graph.add_edge(START, f"before-{one}").compile()
+
+    graphs = [*map(chain, names[::2], names[1::2])]
+
+    async def node(state):
+        calls = [graph.ainvoke({"items": []}) for graph in graphs]
+        await asyncio.gather(*calls, pay("mail", mail_seconds))
+
+    retried(app, node)
+    assert Counter(pay.calls) == Counter([*names, "mail"])
+
+
+@pytest.mark.parametrize(
     ("down", "paid"), [(["card", "mail"], "wallet"), (["card", "wallet"], "card")]
 )
 def test_a_retry_keeps_a_failure_whose_fallback_has_paid(app, down, paid):
@@ -243,6 +278,42 @@ def test_a_retry_takes_over_the_waits_of_the_failed_round(app, way, delays):
             pass
 
     retried(app, node)
+    assert pay.calls == ["mail", "pay"]
+
+
+@pytest.mark.parametrize("middleware", [False, True])
+def test_a_left_over_subgraph_starts_no_wait_in_its_later_nodes(app, middleware):
+    pay, visits = Provider("mail"), []
+    entered, waiting, tried = asyncio.Event(), asyncio.Event(), asyncio.Event()
+
+    async def first(state):
+        if not entered.is_set():
+            entered.set()
+            await waiting.wait()
+
+    async def second(state):
+        visits.append(state)
+        waiting.set()
+        if len(visits) > 1:
+            tried.set()
+        await current_run().sleep("cool", 1)
+        await tried.wait()
+        await pay("pay")
+
+    inner = StateGraph(State).add_sequence([first, second]).add_edge(START, "first").compile()
+
+    async def mail():
+        await entered.wait()
+        await pay("mail")
+
+    async def both():
+        await asyncio.gather(inner.ainvoke({"items": []}), mail())
+
+    async def node(state):
+        retry = ToolRetryMiddleware(max_retries=4, initial_delay=0.05, on_failure="error")
+        await (as_tool(both, awrap_tool_call=retry.awrap_tool_call) if middleware else both())
+
+    retried(app, node, None if middleware else RETRY)
     assert pay.calls == ["mail", "pay"]
 
 

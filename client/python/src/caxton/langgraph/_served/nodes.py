@@ -79,6 +79,8 @@ class Node:
         # The calls of a tool's middleware, whose nodes outlive the tool's tries.
         self._middleware_calls: set[Slot] = set()
         self._in_try = True
+        # The round that made each call. A subgraph can start nodes after that round has failed.
+        self._call_rounds: dict[Slot | None, int] = {}
         self.tool_failed_at = 0.0
         # Part of a graph that has its own thread, and that a node invokes like any other code.
         self.is_foreign = False
@@ -152,6 +154,7 @@ class Node:
         for branch in here.branch.lineage() if here.branch and not within else ():
             branch.has_called = True
         self._round.slots.append(slot)
+        self._call_rounds[slot] = self.round().rounds
         if self._is_in_middleware():
             self._middleware_calls.add(slot)
         return slot
@@ -185,7 +188,7 @@ class Node:
         elif self.parent:
             slot = self.owner.calls.slots["graph", subgraph_number(task.namespace)]
             place = [slot.position(), place]
-        node = self._add(fingerprint(self.key, task.name, place), task.id)
+        node = self._add(fingerprint(self.key, task.name, place), task.id, slot)
         node.path, node.step, node.is_foreign = (*self.path, task.name), step, foreign
         node.is_saved &= task.is_saved
         node._in_try = slot not in self._middleware_calls if slot else not self._is_in_middleware()
@@ -196,7 +199,7 @@ class Node:
 
     def tool(self, slot: Slot, call: Any) -> Node:
         """If the model is asked again and chooses another call, that call gets other keys."""
-        node = self._add(fingerprint(slot.name, slot.place), "")
+        node = self._add(fingerprint(slot.name, slot.place), "", slot)
         node.path, node.step, node.is_foreign = self.path, self.step, self.is_foreign
         node.owner, node._subject = self.owner, [call["name"], call["args"]]
         node.call_id = call["id"] or ""
@@ -205,10 +208,10 @@ class Node:
         node.requests = self.requests | {step: self.key, (self.key, self.ended_children): node.key}
         return node
 
-    def _add(self, key: str, task_id: str) -> Node:
+    def _add(self, key: str, task_id: str, slot: Slot | None) -> Node:
         node = Node(key, task_id, self)
         node.is_saved = self.is_saved
-        node.first_round = node._round.rounds = self.round().rounds
+        node.first_round = node._round.rounds = self._call_rounds.get(slot, self.round().rounds)
         return node
 
     def purpose(self) -> str:
