@@ -317,6 +317,29 @@ def test_a_left_over_subgraph_starts_no_wait_in_its_later_nodes(app, middleware)
     assert pay.calls == ["mail", "pay"]
 
 
+def test_a_left_over_subgraph_ends_without_waiting_for_other_graphs(app):
+    pay, lock = Provider("mail"), asyncio.Lock()
+
+    async def card(state):
+        await asyncio.sleep(0.7)
+        await pay("card")
+
+    async def other(state):
+        async with lock:
+            await pay("other")
+
+    async def item():
+        async with lock:
+            await parallel(card=card).compile().ainvoke({"items": []})
+
+    async def node(state):
+        sibling = parallel(other=other).compile().ainvoke({"items": []})
+        await asyncio.gather(item(), sibling, pay("mail", 0.1))
+
+    retried(app, node)
+    assert sorted(pay.calls) == ["card", "mail", "other"]
+
+
 def test_a_retry_keeps_the_fallback_of_a_tool_that_has_returned(app):
     pay = Provider("card", "mail")
 

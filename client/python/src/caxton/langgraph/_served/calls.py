@@ -22,7 +22,7 @@ from caxton.langgraph._served.items import Digests, Items, is_with_another_task,
 from caxton.langgraph._served.slots import Slot, Twins
 
 Notes = dict[str, Any]
-_REORDERED = (
+REORDERED = (
     "a node made other calls, or made them in another order, when it ran again. Start them in a "
     "fixed order with inputs from steps, name each one's item in its input, give each its own "
     "node with Send, or put changed ones behind run.version"
@@ -134,11 +134,11 @@ class Calls:
             # Its own asyncio task has made an equal call, so only the argument may be new.
             is_equal = slot and call.branch and slot.origin() == call.origin()
             if slot and is_equal and not is_with_another_task(slot.argument):
-                raise FinalFailure(_REORDERED)
+                raise FinalFailure(REORDERED)
             return None
         is_own = bool(slot and own and slot.place in own)
         if not is_own and self._twins.is_swap(call, slot, bool(slot and self._is_used(slot))):
-            raise FinalFailure(_REORDERED)
+            raise FinalFailure(REORDERED)
         if slot and is_tool:
             if slot.context != call.context and any(map(self._is_used, free)):
                 raise FinalFailure(NEW_ID.format("another state or context"))
@@ -149,14 +149,14 @@ class Calls:
         """An input may contain the time, a random id or the result of an unrecorded call."""
         name, input, caller, free = call.name, call.input, call.caller, self._free[call.name]
         if self._lent[name].get(input, caller) != caller:
-            raise FinalFailure(_REORDERED)
+            raise FinalFailure(REORDERED)
         free = [s for s in free if not self._lost_its_cause("fallback", s)]
         own = self._twins.earlier(call, free)
         if own and name in self._unchanged and not self._lent[name] and is_worker():
             # A pool's inputs have proved to be constant, so a new one is that of a new item.
             own = [*dropwhile(lambda slot: self._twins.is_reserved(call, slot), own)]
         if not own and self._twins.has_moved(call, free, bool(self._lent[name])):
-            raise FinalFailure(_REORDERED)
+            raise FinalFailure(REORDERED)
         for slot in own:
             # It may have been a fallback too, so only its keys are safe to take.
             if self._lost_its_cause("after", slot):
@@ -164,11 +164,11 @@ class Calls:
                 return slot
             if self._shares_a_node(slot, nodes):
                 if self._is_of_another_item(call, slot):
-                    raise FinalFailure(_REORDERED)
+                    raise FinalFailure(REORDERED)
                 self._lent[name][slot.input] = -1 if self._has_progress(slot) else caller
                 return slot
         if self._round == 1 and not self._retried.issuperset(own):
-            raise FinalFailure(_REORDERED)
+            raise FinalFailure(REORDERED)
         return None
 
     def _is_of_another_item(self, call: Slot, slot: Slot) -> bool:

@@ -5,7 +5,7 @@ import sys
 import time
 from collections.abc import Awaitable, Callable, Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack, contextmanager, suppress
 from functools import partial
 from typing import Any
 
@@ -23,6 +23,7 @@ from caxton._runtime import is_blocking, run_sync
 from caxton.errors import FinalFailure, HandlerExit, LeaseLost, OperationFailed
 from caxton.langgraph._served import hooks
 from caxton.langgraph._served.answers import Answers
+from caxton.langgraph._served.calls import REORDERED
 from caxton.langgraph._served.checkpoints import Marks
 from caxton.langgraph._served.counters import Counts, counting
 from caxton.langgraph._served.except_clauses import is_cleaning_up
@@ -127,6 +128,8 @@ class Execution:
 
     def check(self, operation: Operation) -> None:
         if (node := calling_node()) and node.parent:
+            if any(each.is_unmatched for each in node.lineage()):
+                raise FinalFailure(REORDERED)
             self._restarts.check(node, operation)
             check_key(self._live.history, node, operation.key)
             keep_handled_failure(
@@ -156,10 +159,19 @@ class Execution:
         unit = self._timeouts.unit(key, node.round().rounds, streams=slot.kind == "graph")
         return key, lifetime.enter_context(unit)
 
+    def round(self) -> int:
+        return current_node.get().round().rounds
+
     def start_subgraph(self, call: hooks.Call) -> int:
         number = self._claim(call).number
         current_node.get().owner.calls.raise_kept_failure("graph", number)
         return number
+
+    def start_foreign_graph(self, call: hooks.Call) -> int | None:
+        """It takes no saved progress, so a doubtful match matters only if it begins an effect."""
+        with suppress(FinalFailure):
+            return self._match(call).number if current_node.get().parent else None
+        return None
 
     def reject_removed(self, thread: str, part: str) -> None:
         """LangGraph would end the graph as if its work were done."""
@@ -173,12 +185,15 @@ class Execution:
         return counting(declared, counts)
 
     def _claim(self, call: hooks.Call) -> Slot:
-        self._end_left_over()
-        node, within = current_node.get(), self._live.scope().owner
         try:
-            slot = node.claim(call, within.key if within else "")
+            return self._match(call)
         except FinalFailure as swapped:
             raise self._live.fail(swapped) from None
+
+    def _match(self, call: hooks.Call) -> Slot:
+        self._end_left_over()
+        node, within = current_node.get(), self._live.scope().owner
+        slot = node.claim(call, within.key if within else "")
         # A finished step or tool is skipped with its calls, so a marker must not count those.
         maker = "" if within else node.key
         key = f"by/call/{slot.name}/{slot.place}"
@@ -199,6 +214,8 @@ class Execution:
                 if task.is_call:
                     await parent.owner.calls.flush()
                     parent.owner.calls.raise_kept_failure("task", task.position[0])
+                if node.is_foreign and not node.is_unmatched:
+                    await node.saved_calls().flush()
                 return await self._run(node, task)
             except GraphBubbleUp:
                 raise
@@ -224,7 +241,7 @@ class Execution:
             together = parent.failed_keys.setdefault(task.namespace, set())
             together.update(keys, vars(error).get("_nested", ()))
             try:
-                await self._let_finish(parent, f"'{task.name}' failed with {describe(error)}")
+                await self._let_finish(parent, node, f"'{task.name}' failed with {describe(error)}")
             finally:
                 self._failures.fatal -= keys
                 parent.failed_keys.pop(task.namespace, None)
@@ -277,7 +294,7 @@ class Execution:
             with in_node():
                 yield
         except GraphInterrupt as stop:
-            if not node.is_foreign:
+            if not node.is_foreign and not node.is_replaced():
                 callers_round.raised.update((each.id, each) for each in stop.args[0])
             raise
         finally:
@@ -352,13 +369,13 @@ class Execution:
                 return
             pause = min(1, 1.2 * pause)
 
-    async def _let_finish(self, parent: Node, failure: str) -> None:
+    async def _let_finish(self, parent: Node, node: Node, failure: str) -> None:
         begun = worked = time.monotonic()
         # A node that has just been scheduled is not in the tree yet, so one look is not enough.
         empty = 0
         while empty < 2 and not self._live.root.closed:
             await asyncio.sleep(max(_POLL_SECONDS, len(parent.children) / 1000))
-            others, now = list(parent.leaves()), time.monotonic()
+            others, now = node.neighbours(), time.monotonic()
             empty = 0 if others else empty + 1
             if self._any_works(others) or any(
                 not o.is_idle(True) for o in [*self._live.root.running]

@@ -54,6 +54,9 @@ class Task:
     is_call: bool
     is_hidden: bool
     is_saved: bool
+    # The round of the node that has invoked its graph. The graph can outlive that round.
+    graphs_round: int
+    graphs_number: int | None
     # Takes the writer of custom events, and includes the tries of a RetryPolicy.
     execute: Callable[[Callable[[Any], None]], Awaitable[Any]]
 
@@ -84,7 +87,9 @@ class Host(Protocol):
         self, call: Any, described: Call, execute: Callable[[], Awaitable[Any]]
     ) -> Any: ...
     def call(self, call: Call, start: Callable[[int], Any], is_async: bool) -> Any: ...
+    def round(self) -> int: ...
     def start_subgraph(self, call: Call) -> int: ...
+    def start_foreign_graph(self, call: Call) -> int | None: ...
     async def hold_subgraph(self, number: int, lifetime: ExitStack) -> None: ...
     def reject_removed(self, thread: str, part: str) -> None: ...
     def channels(self, config: RunnableConfig, declared: Any) -> Any: ...
@@ -213,17 +218,19 @@ def _has_messages(value: Any) -> bool:
 def _start_graph(
     served: Host, plain: Any, loop: Any, input: Any, *, config: Any, **options: Any
 ) -> None:
+    context = getattr(config["configurable"].get(_RUNTIME), "context", None)
+    nodes = sorted(options["nodes"])
+    captured = tuple(options["nodes"].values()), context, *_settings(config)
+    call = Call("graph", None, [nodes, input], _caller(), captured, context, nodes)
     if scratchpad := config["configurable"].get(_SCRATCHPAD):
-        context = getattr(config["configurable"].get(_RUNTIME), "context", None)
-        nodes = sorted(options["nodes"])
-        captured = tuple(options["nodes"].values()), context, *_settings(config)
-        number = served.start_subgraph(
-            Call("graph", None, [nodes, input], _caller(), captured, context, nodes)
-        )
-        loop._caxton_number = number
+        number = loop._caxton_number = served.start_subgraph(call)
         changes = {_SCRATCHPAD: replace(scratchpad, subgraph_counter=lambda: number)}
         config = {**config, "configurable": config["configurable"] | changes}
+    else:
+        request = [nodes, input, config["configurable"].get("thread_id")]
+        loop._caxton_number = served.start_foreign_graph(call._replace(name="own", input=request))
     plain(loop, input, config=config, **options)
+    loop._caxton_round = served.round()
     loop.specs = served.channels(loop.checkpoint_config, loop.specs)
     if not options["checkpointer"]:
         # With durability="sync", LangGraph waits for this even if it saves nothing.
@@ -233,7 +240,7 @@ def _start_graph(
 
 async def _enter_graph(served: Host, plain: Any, loop: Any) -> Any:
     with ExitStack() as lifetime:
-        if hasattr(loop, "_caxton_number"):
+        if loop._caxton_number is not None:
             await served.hold_subgraph(loop._caxton_number, lifetime)
         entered = await plain(loop)
         loop.stack.enter_context(lifetime.pop_all())
@@ -338,6 +345,8 @@ async def _run(
             is_call=is_call,
             is_hidden=TAG_HIDDEN in (task.config.get("tags") or ()),
             is_saved=bool(loop.checkpointer),
+            graphs_round=loop._caxton_round,
+            graphs_number=loop._caxton_number,
             execute=execute,
         )
     )

@@ -79,11 +79,15 @@ class Node:
         # The calls of a tool's middleware, whose nodes outlive the tool's tries.
         self._middleware_calls: set[Slot] = set()
         self._in_try = True
-        # The round that made each call. A subgraph can start nodes after that round has failed.
-        self._call_rounds: dict[Slot | None, int] = {}
+        # The round that made each call of a task, which may start after that round has failed.
+        self._task_rounds: dict[int, int] = {}
         self.tool_failed_at = 0.0
         # Part of a graph that has its own thread, and that a node invokes like any other code.
         self.is_foreign = False
+        # No earlier call of that graph clearly matches this one, so its keys are new.
+        self.is_unmatched = False
+        # By its number, the place and first step of the turn that each such call runs.
+        self._turns: dict[int, tuple[object, int]] = {}
         self.is_saved = True
         self.has_failed = self.has_response = self.tool_has_failed = False
         self.has_unrecorded_call = False
@@ -113,16 +117,19 @@ class Node:
 
     def is_left_over(self, branch: Branch | None) -> bool:
         """Whether the calling task or thread belongs to a round that has failed and is retried."""
-        nodes = self.lineage()
         return (
             0 < self._callers_round() < self._round.rounds
-            or any(n.parent and n._in_try and n.first_round < n.parent._round.rounds for n in nodes)
+            or any(node.is_replaced() for node in self.lineage())
             or any(
                 each.parent is caller and begun <= each.begun <= ended
                 for (caller, begun, _), (*_, ended) in itertools.pairwise(self._tool_tries)
                 for each in (branch.lineage() if branch else ())
             )
         )
+
+    def is_replaced(self) -> bool:
+        """Whether a retry has followed the round of its parent that called it."""
+        return bool(self.parent and self._in_try and self.first_round < self.parent._round.rounds)
 
     def _callers_round(self) -> int:
         with suppress(RuntimeError, KeyError):  # LangGraph has no runtime outside the node's code.
@@ -154,7 +161,8 @@ class Node:
         for branch in here.branch.lineage() if here.branch and not within else ():
             branch.has_called = True
         self._round.slots.append(slot)
-        self._call_rounds[slot] = self.round().rounds
+        if kind == "task":
+            self._task_rounds[slot.number] = self.round().rounds
         if self._is_in_middleware():
             self._middleware_calls.add(slot)
         return slot
@@ -181,25 +189,44 @@ class Node:
         step = self.step if task.is_call else task.step - self.first_steps.get(task.namespace, 0)
         place: object = [step, task.position]
         slot = None
-        if foreign:
-            place = task.id
-        elif task.is_call:
+        if task.is_call:
             place = (slot := self.owner.calls.slots["task", task.position[0]]).position()
+        elif foreign:
+            place = self._place_in_turn(task)
         elif self.parent:
             slot = self.owner.calls.slots["graph", subgraph_number(task.namespace)]
             place = [slot.position(), place]
-        node = self._add(fingerprint(self.key, task.name, place), task.id, slot)
+        rounds = task.graphs_round
+        if task.is_call:
+            rounds = self._task_rounds.get(task.position[0], self.round().rounds)
+        node = self._add(fingerprint(self.key, task.name, place), task.id, rounds)
         node.path, node.step, node.is_foreign = (*self.path, task.name), step, foreign
-        node.is_saved &= task.is_saved
+        node.is_saved &= task.is_saved and not foreign
+        node.is_unmatched = foreign and not task.is_call and task.graphs_number is None
         node._in_try = slot not in self._middleware_calls if slot else not self._is_in_middleware()
         node.namespace = task.id if task.is_call else task.namespace
         if isinstance(task.position[0], int):
             node._subject = task.input
         return node
 
+    def _place_in_turn(self, task: Task) -> object:
+        """A repeated call starts a new turn of a foreign graph, and another call can resume one."""
+        if (number := task.graphs_number) is None:
+            return task.id
+        calls, key = self.saved_calls(), f"turn/{task.checkpoint_id}"
+        new = self.owner.calls.slots["graph", number].position(), task.step
+        call, first_step = turn = self._turns.setdefault(number, calls.notes.get(key, new))
+        if task.is_saved and key not in calls.notes:
+            calls.note(key, turn)
+        return [call, task.step - first_step, task.position]
+
+    def saved_calls(self) -> Calls:
+        """The notes of a foreign node are not saved, so it uses those of the node around it."""
+        return self.parent.saved_calls() if self.is_foreign and self.parent else self.owner.calls
+
     def tool(self, slot: Slot, call: Any) -> Node:
         """If the model is asked again and chooses another call, that call gets other keys."""
-        node = self._add(fingerprint(slot.name, slot.place), "", slot)
+        node = self._add(fingerprint(slot.name, slot.place), "", self.round().rounds)
         node.path, node.step, node.is_foreign = self.path, self.step, self.is_foreign
         node.owner, node._subject = self.owner, [call["name"], call["args"]]
         node.call_id = call["id"] or ""
@@ -208,10 +235,10 @@ class Node:
         node.requests = self.requests | {step: self.key, (self.key, self.ended_children): node.key}
         return node
 
-    def _add(self, key: str, task_id: str, slot: Slot | None) -> Node:
+    def _add(self, key: str, task_id: str, rounds: int) -> Node:
         node = Node(key, task_id, self)
         node.is_saved = self.is_saved
-        node.first_round = node._round.rounds = self._call_rounds.get(slot, self.round().rounds)
+        node.first_round = node._round.rounds = rounds
         return node
 
     def purpose(self) -> str:
@@ -234,6 +261,14 @@ class Node:
 
     def lineage(self) -> list[Node]:
         return [self, *self.parent.lineage()] if self.parent else []
+
+    def neighbours(self) -> list[Node]:
+        """Returns the running nodes whose work would be lost if this one's failure were raised."""
+        others = list(self.parent.children) if self.parent else []
+        if self.is_replaced():
+            own = self.first_round, self.namespace
+            others = [each for each in others if (each.first_round, each.namespace) == own]
+        return [leaf for each in others for leaf in each.leaves()]
 
     def leaves(self) -> Iterator[Node]:
         if not self.children and not self.has_failed:
