@@ -3,11 +3,11 @@
 import asyncio
 import random
 from collections import Counter
+from contextlib import nullcontext
 from uuid import uuid4
 
 import pytest
 from langgraph.checkpoint.memory import InMemorySaver
-from langgraph.func import task
 from langgraph.graph import START, StateGraph
 from langgraph.types import Command, interrupt
 from test_langgraph_retries import RETRY, Provider, as_tool, as_unit, retried
@@ -26,6 +26,20 @@ def chain(*nodes):
     return StateGraph(State).add_sequence(named).add_edge(START, "n0")
 
 
+def charging(pay):
+    async def charge(state):
+        await current_run().effect("charge", lambda call: pay.send(call, state["items"][-1]))
+
+    return charge
+
+
+def approved(app, node):
+    served = serve_graph(app, parallel(n=node).compile(), name="g")
+    with app.worker():
+        answer(run := served.submit_sync({"items": []}), "yes")
+        run.result_sync(30)
+
+
 @pytest.mark.parametrize(
     "seed", [0, 1, 2, *(pytest.param(n, marks=pytest.mark.long) for n in range(3, 60))]
 )
@@ -40,10 +54,9 @@ def test_each_item_is_paid_once(app, seed):
     def stage(name):
         async def work(state):
             await asyncio.sleep(rng.choice([0, 0.3]))
-            item = f"{name}-{state['items'][-1]}"
 
             async def charge():
-                await pay(item)
+                await charging(pay)({"items": [f"{name}-{state['items'][-1]}"]})
 
             await (as_tool(charge) if way == "tool" else as_unit(way, charge))
 
@@ -143,28 +156,99 @@ def test_the_next_attempt_may_resume_the_graph_in_its_middle(app):
     assert (pay.calls, failures) == (["card"], [])
 
 
-@pytest.mark.parametrize("pays", [False, True])
-def test_an_unmatched_call_fails_the_run_only_before_an_effect(app, pays):
-    pay, names = Provider(), ["second", "first"]
-
-    @task
-    async def work():
-        if pays:
-            await pay("card")
-
-    async def step(state):
-        await work()
+@pytest.mark.parametrize("ids", ["named", "uuid", "shared"])
+def test_a_node_may_skip_the_turns_that_its_threads_have_finished(app, ids):
+    pay = Provider()
+    graph = chain(charging(pay)).compile(checkpointer=InMemorySaver())
+    threads = {item: {"named": item, "uuid": str(uuid4()), "shared": "own"}[ids] for item in "ab"}
 
     async def node(state):
-        await parallel(**{names.pop(): step}).compile().ainvoke({"items": []}, thread())
+        for item, id in threads.items():
+            if item == "b":
+                interrupt("Also b?")
+            if item not in (await graph.aget_state(thread(id))).values.get("items", ()):
+                await graph.ainvoke({"items": [item]}, thread(id))
+
+    approved(app, node)
+    assert pay.calls == ["a", "b"]
+
+
+def test_a_call_with_a_changed_input_keeps_its_keys(app):
+    pay, requests = Provider(), ["second wording", "first wording"]
+    graph = chain(charging(pay)).compile(checkpointer=InMemorySaver())
+
+    async def node(state):
+        await graph.ainvoke({"items": [requests.pop()]}, thread(str(uuid4())))
         interrupt("Done?")
 
-    served = serve_graph(app, parallel(n=node).compile(), name="g")
+    approved(app, node)
+    assert (pay.calls, requests) == (["first wording"], [])
+
+
+def test_a_graph_that_has_timed_out_can_be_resumed(app):
+    pay, delays = Provider(), [30]
+
+    async def first(state):
+        await asyncio.sleep(delays.pop() if delays else 0)
+
+    graph = chain(first, charging(pay)).compile(checkpointer=InMemorySaver())
+
+    async def node(state):
+        if not (await graph.aget_state(thread())).next:
+            try:
+                await asyncio.wait_for(graph.ainvoke({"items": ["a"]}, thread()), 2)
+            except TimeoutError:
+                await pay("notify")
+        interrupt("Continue?")
+        await graph.ainvoke(None, thread())
+
+    approved(app, node)
+    assert pay.calls == ["notify", "a"]
+
+
+@pytest.mark.parametrize(
+    ("outer", "repeat"),
+    [("subgraph", "retry"), ("unsaved", "attempt"), ("own", "retry"), ("own", "attempt")],
+)
+@pytest.mark.parametrize("inner", ["subgraph", pytest.param("own", marks=pytest.mark.long)])
+def test_the_calls_of_a_restarted_inner_node_keep_their_keys(app, outer, repeat, inner):
+    pay, passes, done = Provider(), [], {"a": asyncio.Event(), "b": asyncio.Event()}
+    charge = chain(charging(pay)).compile()
+
+    async def handle(item):
+        if item != "ab"[len(passes) - 1]:
+            await done["ab"[len(passes) - 1]].wait()
+            if len(passes) == 1:
+                raise ConnectionError
+        await charge.ainvoke({"items": [item]}, thread(str(uuid4())) if inner == "own" else None)
+        done[item].set()
+
+    async def both(state):
+        await asyncio.gather(handle("a"), handle("b"))
+
+    graph = chain(both).compile(checkpointer=False if outer == "unsaved" else None)
+
+    async def node(state):
+        passes.append(state)
+        await graph.ainvoke({"items": []}, thread() if outer == "own" else None)
+
+    top = StateGraph(State).add_node("n", node, retry_policy=RETRY if repeat == "retry" else None)
+    served = serve_graph(app, top.add_edge(START, "n").compile(), name="g")
     with app.worker():
-        answer(run := served.submit_sync({"items": []}), "yes")
-        if pays:
-            with pytest.raises(RunFailed, match="a node made other calls"):
-                run.result_sync(30)
-        else:
-            run.result_sync(30)
-    assert (pay.calls, names) == (["card"] * pays, [])
+        served.submit_sync({"items": []}).result_sync(30)
+    assert pay.calls == ["a", "b"]
+
+
+@pytest.mark.parametrize("pays", [False, True])
+def test_an_unmatched_call_fails_the_run_only_before_an_effect(app, pays):
+    pay, passes = Provider(), ["b", "ab"]
+    graph = chain(charging(pay) if pays else lambda state: None).compile()
+
+    async def node(state):
+        for item in passes.pop():
+            await graph.ainvoke({"items": [item]}, thread(str(uuid4())))
+        interrupt("Done?")
+
+    with pytest.raises(RunFailed, match="a node made other calls") if pays else nullcontext():
+        approved(app, node)
+    assert (pay.calls, passes) == (["a", "b"] * pays, [])

@@ -31,6 +31,13 @@ NEW_ID = (
     "a node ran again, and its model gave a tool call a new id. The tool has {}, so it could "
     "repeat a call or take the result of another. Call the model in its own node or in a @task"
 )
+_INNER = "inner/"
+_PLACES = ("call/", "variables/", _INNER)
+
+
+def places_in(notes: Notes) -> Notes:
+    """Returns the notes that give calls their keys, without any of their progress."""
+    return {key: value for key, value in notes.items() if key.startswith(_PLACES)}
 
 
 class Calls:
@@ -41,13 +48,21 @@ class Calls:
         history: History,
     ) -> None:
         self._history = history
-        # The run is a fork, and calls of this node may have finished in its original.
+        # Its calls may have finished in a fork's original, or before the node started again.
         self.inherits_results = False
+        # The foreign threads whose state the node has read, so that it may skip their calls.
+        self.inspected: set[str] = set()
         self.has_new_ids = False
         self.captures = Captures()
         self.notes = {
             key: value for number in sorted(saved) for key, value in saved[number].items()
         }
+        # By node key, the places of the calls that the nodes inside this one have made.
+        self.inner_places: dict[str, Notes] = defaultdict(dict)
+        for key, value in self.notes.items():
+            if key.startswith(_INNER):
+                node, _, own = key.removeprefix(_INNER).partition("/")
+                self.inner_places[node][own] = value
         # The calls of earlier executions that this one has not made yet. Batch 0 is a fork's.
         self.unclaimed = {k for n in saved if n for k in saved[n] if k.startswith("call/")}
         self.slots: dict[tuple[str, int], Slot] = {}
@@ -62,6 +77,14 @@ class Calls:
     def note(self, key: str, value: Any) -> None:
         with self._lock:
             self.notes[key] = self._unsaved[key] = value
+
+    async def keep_inner(self, node: str, notes: Notes, saves: bool) -> None:
+        """An inner node starts again after a retry, or always if it has no saved notes."""
+        self.inner_places[node].update(places := places_in(notes))
+        if saves:
+            for key, value in places.items():
+                self.note(f"{_INNER}{node}/{key}", value)
+            await self.flush()
 
     async def flush(self) -> None:
         """Returns when all notes so far are saved."""
@@ -151,6 +174,7 @@ class Calls:
         if self._lent[name].get(input, caller) != caller:
             raise FinalFailure(REORDERED)
         free = [s for s in free if not self._lost_its_cause("fallback", s)]
+        free = [s for s in free if s.thread not in self.inspected]
         own = self._twins.earlier(call, free)
         if own and name in self._unchanged and not self._lent[name] and is_worker():
             # A pool's inputs have proved to be constant, so a new one is that of a new item.

@@ -19,7 +19,7 @@ from langgraph.types import Interrupt
 from caxton._runtime import blocking
 from caxton.errors import FinalFailure
 from caxton.langgraph._served import hooks
-from caxton.langgraph._served.calls import Calls, Notes
+from caxton.langgraph._served.calls import Calls, Notes, places_in
 from caxton.langgraph._served.counters import Counts
 from caxton.langgraph._served.nodes import Node, current_node
 from caxton.langgraph._served.unanswered import close_tool_calls
@@ -60,21 +60,29 @@ class Marks:
         ):
             batches = [each for each in saved.pending_writes or () if each[1] == _NOTES]
             for _, _, notes in sorted(batches, key=lambda each: -int(each[0].partition("+")[2])):
-                for key, value in notes.items():
-                    if key.startswith(("call/", "variables/")):
-                        self._inherited.setdefault(notes["node"], {}).setdefault(key, value)
+                for key, value in places_in(notes).items():
+                    self._inherited.setdefault(notes["node"], {}).setdefault(key, value)
 
     def calls(self, node: Node, task: hooks.Task) -> Calls:
         """Its notes are pending writes of the node's checkpoint, which LangGraph ignores."""
+        outer = node.outermost_calls() if node.parent and node.parent.parent else None
 
         async def save(number: int, notes: Notes) -> None:
+            if outer:
+                await outer.keep_inner(node.key, notes, saves=not node.is_saved)
             if task.is_saved and task.thread == self.thread:
                 config: RunnableConfig = self.stored({"configurable": task.place()})
                 notes = notes | {"node": node.key}
                 await self.saver.aput_writes(config, [(_NOTES, notes)], f"{task.id}+{number}")
 
         inherited = self._inherited.get(node.key, {}) if node.first_round == 1 else {}
-        return Calls({0: inherited} | self.notes.pop(task.id, {}), save, self.run._live.history)
+        earlier = outer.inner_places.get(node.key, {}) if outer else {}
+        saved = {0: inherited | earlier} | self.notes.pop(task.id, {})
+        calls = Calls(saved, save, self.run._live.history)
+        calls.inherits_results = bool(earlier)
+        if outer and calls.notes:
+            outer.inner_places[node.key] = places_in(calls.notes)
+        return calls
 
     def stored(self, config: RunnableConfig) -> RunnableConfig:
         return self._renamed(config, "", self.branch)

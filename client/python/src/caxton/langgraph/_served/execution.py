@@ -173,6 +173,10 @@ class Execution:
             return self._match(call).number if current_node.get().parent else None
         return None
 
+    def inspect(self, thread: str) -> None:
+        if (node := current_node.get()).parent:
+            node.owner.calls.inspected.add(thread)
+
     def reject_removed(self, thread: str, part: str) -> None:
         """LangGraph would end the graph as if its work were done."""
         if thread == self._marks.thread:
@@ -207,7 +211,7 @@ class Execution:
         parent = current_node.get()
         node = parent.child(task, self._marks.thread)
         node.calls = self._marks.calls(node, task)
-        node.calls.inherits_results = self._timeline.has_inherited_calls(node)
+        node.calls.inherits_results |= self._timeline.has_inherited_calls(node)
         node.tasks = TaskOrder(node.calls)
         with self._running(parent, node):
             try:
@@ -215,7 +219,7 @@ class Execution:
                     await parent.owner.calls.flush()
                     parent.owner.calls.raise_kept_failure("task", task.position[0])
                 if node.is_foreign and not node.is_unmatched:
-                    await node.saved_calls().flush()
+                    await node.outermost_calls().flush()
                 return await self._run(node, task)
             except GraphBubbleUp:
                 raise

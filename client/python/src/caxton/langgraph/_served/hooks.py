@@ -22,17 +22,20 @@ from langchain_core.runnables import RunnableConfig
 from langgraph.channels import DeltaChannel, EphemeralValue
 from langgraph.checkpoint.base import Checkpoint
 from langgraph.constants import TAG_HIDDEN
-from langgraph.types import interrupt
+from langgraph.pregel import Pregel
+from langgraph.types import Command, interrupt
 
 from caxton._engine.places import pass_on_variables, place
 from caxton._log import log
 from caxton._runtime import blocking
+from caxton.langgraph._served.identity import fingerprint, lasting_parts
 
 INTERRUPT, RETURN, ERROR = "__interrupt__", "__return__", "__error__"
 _RUNTIME, _CALL, _SCRATCHPAD = "__pregel_runtime", "__pregel_call", "__pregel_scratchpad"
 # LangGraph recomputes these managed values whenever a graph resumes.
 _MANAGED = ("remaining_steps", "is_last_step")
 _OWN_SETTINGS = ("__", "checkpoint_", "thread_id", "caxton")
+_STATE_READERS = ("get_state", "aget_state", "get_state_history", "aget_state_history")
 _TRIGGER, _JOIN, _SENDS = "branch:to:", "join:", "__pregel_tasks"
 
 
@@ -79,6 +82,7 @@ class Call(NamedTuple):
     captured: tuple[Any, ...]
     context: Any = None
     nodes: Sequence[str] = ()
+    thread: str = ""
 
 
 class Host(Protocol):
@@ -91,6 +95,7 @@ class Host(Protocol):
     def start_subgraph(self, call: Call) -> int: ...
     def start_foreign_graph(self, call: Call) -> int | None: ...
     async def hold_subgraph(self, number: int, lifetime: ExitStack) -> None: ...
+    def inspect(self, thread: str) -> None: ...
     def reject_removed(self, thread: str, part: str) -> None: ...
     def channels(self, config: RunnableConfig, declared: Any) -> Any: ...
     def interrupt(self, plain: Callable[..., Any], value: Any, response_schema: Any) -> Any: ...
@@ -117,6 +122,7 @@ def install() -> None:
             (loops.PregelLoop, "tick", _tick),
             (loops.AsyncPregelLoop, "__aenter__", _enter_graph),
             (loops.SyncPregelLoop, "__enter__", _on_thread(_enter_graph)),
+            *((Pregel, name, _read_state) for name in _STATE_READERS),
         ]
         wrappers = [(owner, name, _wrap(getattr(owner, name), hook)) for owner, name, hook in hooks]
         plain: Any = interrupt
@@ -227,8 +233,12 @@ def _start_graph(
         changes = {_SCRATCHPAD: replace(scratchpad, subgraph_counter=lambda: number)}
         config = {**config, "configurable": config["configurable"] | changes}
     else:
-        request = [nodes, input, config["configurable"].get("thread_id")]
-        loop._caxton_number = served.start_foreign_graph(call._replace(name="own", input=request))
+        thread = _thread(config)
+        # Only a thread whose id may be random can be that of an earlier call with another id.
+        timeless, _, idless = lasting_parts(thread)
+        name = [nodes, idless or timeless or thread, isinstance(input, Command | None)]
+        call = call._replace(name=name, input=[input, thread], thread=fingerprint(thread)[:16])
+        loop._caxton_number = served.start_foreign_graph(call)
     plain(loop, input, config=config, **options)
     loop._caxton_round = served.round()
     loop.specs = served.channels(loop.checkpoint_config, loop.specs)
@@ -236,6 +246,15 @@ def _start_graph(
         # With durability="sync", LangGraph waits for this even if it saves nothing.
         loop._put_checkpoint_fut = asyncio.Future() if hasattr(loop, "__aenter__") else Future()
         loop._put_checkpoint_fut.set_result(None)
+
+
+def _thread(config: Any) -> str:
+    return str((config or {}).get("configurable", {}).get("thread_id"))
+
+
+def _read_state(served: Host, plain: Any, graph: Any, config: Any, **options: Any) -> Any:
+    served.inspect(fingerprint(_thread(config))[:16])
+    return plain(graph, config, **options)
 
 
 async def _enter_graph(served: Host, plain: Any, loop: Any) -> Any:

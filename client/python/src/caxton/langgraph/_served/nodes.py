@@ -156,6 +156,7 @@ class Node:
             argument=items.first_argument(variables) if here.path else "",
             ids=ids,
             idless=idless,
+            thread=call.thread,
         )
         slot = calls.claim(round, wanted, set(call.nodes) - {START}, call.caller, variables)
         for branch in here.branch.lineage() if here.branch and not within else ():
@@ -211,18 +212,19 @@ class Node:
 
     def _place_in_turn(self, task: Task) -> object:
         """A repeated call starts a new turn of a foreign graph, and another call can resume one."""
-        if (number := task.graphs_number) is None:
+        number = task.graphs_number
+        if number is None or not (slot := self.owner.calls.slots.get(("graph", number))):
             return task.id
-        calls, key = self.saved_calls(), f"turn/{task.checkpoint_id}"
-        new = self.owner.calls.slots["graph", number].position(), task.step
+        calls, key = self.outermost_calls(), f"turn/{task.checkpoint_id}"
+        new = [slot.name, slot.position()], task.step
         call, first_step = turn = self._turns.setdefault(number, calls.notes.get(key, new))
         if task.is_saved and key not in calls.notes:
             calls.note(key, turn)
         return [call, task.step - first_step, task.position]
 
-    def saved_calls(self) -> Calls:
-        """The notes of a foreign node are not saved, so it uses those of the node around it."""
-        return self.parent.saved_calls() if self.is_foreign and self.parent else self.owner.calls
+    def outermost_calls(self) -> Calls:
+        """These are saved, and outlive every retry inside their node."""
+        return self.lineage()[-1].calls
 
     def tool(self, slot: Slot, call: Any) -> Node:
         """If the model is asked again and chooses another call, that call gets other keys."""

@@ -38,6 +38,8 @@ class Slot(NamedTuple):
     # Digests of the input's ids, which may be random or name the item, and of the rest of it.
     ids: str = ""
     idless: str = ""
+    # A digest of the thread, if the call invokes a graph with its own.
+    thread: str = ""
 
     def position(self) -> object:
         return [self.within, self.place] if self.within else self.place
