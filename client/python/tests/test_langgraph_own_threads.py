@@ -240,7 +240,7 @@ def test_the_calls_of_a_restarted_inner_node_keep_their_keys(app, outer, repeat,
 
 
 @pytest.mark.parametrize("pays", [False, True])
-def test_an_unmatched_call_fails_the_run_only_before_an_effect(app, pays):
+def test_an_unmatched_call_fails_the_run_only_before_an_operation(app, pays):
     pay, passes = Provider(), ["b", "ab"]
     graph = chain(charging(pay) if pays else lambda state: None).compile()
 

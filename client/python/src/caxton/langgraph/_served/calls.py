@@ -57,12 +57,12 @@ class Calls:
         self.notes = {
             key: value for number in sorted(saved) for key, value in saved[number].items()
         }
-        # By node key, the places of the calls that the nodes inside this one have made.
-        self.inner_places: dict[str, Notes] = defaultdict(dict)
+        # What the nodes and graph calls inside this node need when they start again, by their keys.
+        self.inner: dict[str, Notes] = defaultdict(dict)
         for key, value in self.notes.items():
             if key.startswith(_INNER):
                 node, _, own = key.removeprefix(_INNER).partition("/")
-                self.inner_places[node][own] = value
+                self.inner[node][own] = value
         # The calls of earlier executions that this one has not made yet. Batch 0 is a fork's.
         self.unclaimed = {k for n in saved if n for k in saved[n] if k.startswith("call/")}
         self.slots: dict[tuple[str, int], Slot] = {}
@@ -78,13 +78,12 @@ class Calls:
         with self._lock:
             self.notes[key] = self._unsaved[key] = value
 
-    async def keep_inner(self, node: str, notes: Notes, saves: bool) -> None:
-        """An inner node starts again after a retry, or always if it has no saved notes."""
-        self.inner_places[node].update(places := places_in(notes))
-        if saves:
-            for key, value in places.items():
-                self.note(f"{_INNER}{node}/{key}", value)
-            await self.flush()
+    def note_inner(self, owner: str, notes: Notes) -> None:
+        with self._lock:
+            self.inner[owner].update(notes)
+            for key, value in notes.items():
+                if self.notes.get(own := f"{_INNER}{owner}/{key}") != value:
+                    self.note(own, value)
 
     async def flush(self) -> None:
         """Returns when all notes so far are saved."""

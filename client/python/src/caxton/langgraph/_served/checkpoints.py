@@ -68,20 +68,23 @@ class Marks:
         outer = node.outermost_calls() if node.parent and node.parent.parent else None
 
         async def save(number: int, notes: Notes) -> None:
-            if outer:
-                await outer.keep_inner(node.key, notes, saves=not node.is_saved)
+            if outer and node.is_saved:
+                outer.inner[node.key].update(places_in(notes))
+            elif outer:
+                outer.note_inner(node.key, places_in(notes))
+                await outer.flush()
             if task.is_saved and task.thread == self.thread:
                 config: RunnableConfig = self.stored({"configurable": task.place()})
                 notes = notes | {"node": node.key}
                 await self.saver.aput_writes(config, [(_NOTES, notes)], f"{task.id}+{number}")
 
         inherited = self._inherited.get(node.key, {}) if node.first_round == 1 else {}
-        earlier = outer.inner_places.get(node.key, {}) if outer else {}
+        earlier = outer.inner.get(node.key, {}) if outer else {}
         saved = {0: inherited | earlier} | self.notes.pop(task.id, {})
         calls = Calls(saved, save, self.run._live.history)
         calls.inherits_results = bool(earlier)
         if outer and calls.notes:
-            outer.inner_places[node.key] = places_in(calls.notes)
+            outer.inner[node.key] = places_in(calls.notes)
         return calls
 
     def stored(self, config: RunnableConfig) -> RunnableConfig:

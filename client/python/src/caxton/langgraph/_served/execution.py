@@ -21,9 +21,8 @@ from caxton._engine.scope import Operation
 from caxton._log import describe, log
 from caxton._runtime import is_blocking, run_sync
 from caxton.errors import FinalFailure, HandlerExit, LeaseLost, OperationFailed
-from caxton.langgraph._served import hooks
+from caxton.langgraph._served import decisions, hooks
 from caxton.langgraph._served.answers import Answers
-from caxton.langgraph._served.calls import REORDERED
 from caxton.langgraph._served.checkpoints import Marks
 from caxton.langgraph._served.counters import Counts, counting
 from caxton.langgraph._served.except_clauses import is_cleaning_up
@@ -89,8 +88,11 @@ class Execution:
         self._failures.raised[error.key] = error
 
     def began(self, key: str) -> None:
-        if (node := calling_node()) and node.parent and node.owner is node:
-            note_task(node.calls, key)
+        if (node := calling_node()) and node.parent:
+            if node.owner is node:
+                note_task(node.calls, key)
+            if operation := self._live.scheduler.operations.get(key):
+                decisions.note_operation(node, operation)
 
     def of_other_tasks(self) -> set[str]:
         node = calling_node()
@@ -117,6 +119,8 @@ class Execution:
 
     def check_caller(self) -> None:
         self._end_left_over()
+        if (node := calling_node()) and (refusal := decisions.refusal(node)):
+            raise self._live.fail(refusal)
         # After the answer, a cleanup would count as done, although the node's work comes only then.
         if isinstance(stop := sys.exception(), GraphInterrupt) and is_cleaning_up():
             raise stop
@@ -128,8 +132,6 @@ class Execution:
 
     def check(self, operation: Operation) -> None:
         if (node := calling_node()) and node.parent:
-            if any(each.is_unmatched for each in node.lineage()):
-                raise FinalFailure(REORDERED)
             self._restarts.check(node, operation)
             check_key(self._live.history, node, operation.key)
             keep_handled_failure(
@@ -168,7 +170,7 @@ class Execution:
         return number
 
     def start_foreign_graph(self, call: hooks.Call) -> int | None:
-        """It takes no saved progress, so a doubtful match matters only if it begins an effect."""
+        """It takes no saved progress, so a doubtful match matters only to its operations."""
         with suppress(FinalFailure):
             return self._match(call).number if current_node.get().parent else None
         return None
@@ -328,6 +330,7 @@ class Execution:
             live.check()
         result = await self._execute(node, task)
         await node.calls.finish_writes()
+        await decisions.compare(live, node, task)
         now = time.monotonic()
         live.longest_call = max(live.longest_call, now - max(begun, live.root.waited_until))
         if not task.is_hidden and not node.is_foreign:

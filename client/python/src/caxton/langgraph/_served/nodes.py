@@ -14,7 +14,7 @@ from collections import Counter, defaultdict
 from collections.abc import Iterator
 from contextlib import suppress
 from contextvars import Context, ContextVar, copy_context
-from typing import Any
+from typing import Any, NamedTuple
 from uuid import UUID
 
 from langgraph.constants import START
@@ -56,6 +56,13 @@ class Round(KeySpace):
         self.raised: dict[str, Interrupt[Any]] = {}
 
 
+class InnerTurn(NamedTuple):
+    """The call of an inner graph that a node is part of, and the node's step in it."""
+
+    call: str
+    step: int
+
+
 class Node:
     """Also stands for one call in a ToolNode. The root is the served graph itself."""
 
@@ -86,8 +93,11 @@ class Node:
         self.is_foreign = False
         # No earlier call of that graph clearly matches this one, so its keys are new.
         self.is_unmatched = False
-        # By its number, the place and first step of the turn that each such call runs.
-        self._turns: dict[int, tuple[object, int]] = {}
+        self.turn: InnerTurn | None = None
+        # By its number, the turn that each call of a foreign graph runs, and its first step.
+        self._turns: dict[int, tuple[str, int]] = {}
+        # By turn and round, the inner node that has left the path of earlier effects.
+        self.changed_turns: dict[tuple[str, int], str] = {}
         self.is_saved = True
         self.has_failed = self.has_response = self.tool_has_failed = False
         self.has_unrecorded_call = False
@@ -189,14 +199,16 @@ class Node:
         foreign = self.is_foreign or task.thread != thread or is_root
         step = self.step if task.is_call else task.step - self.first_steps.get(task.namespace, 0)
         place: object = [step, task.position]
-        slot = None
+        slot = turn = None
         if task.is_call:
             place = (slot := self.owner.calls.slots["task", task.position[0]]).position()
         elif foreign:
-            place = self._place_in_turn(task)
+            turn = self._foreign_turn(task)
+            place = [turn, task.position] if turn else task.id
         elif self.parent:
             slot = self.owner.calls.slots["graph", subgraph_number(task.namespace)]
             place = [slot.position(), place]
+            turn = InnerTurn(fingerprint(self.key, slot.name, slot.place)[:16], step)
         rounds = task.graphs_round
         if task.is_call:
             rounds = self._task_rounds.get(task.position[0], self.round().rounds)
@@ -204,23 +216,24 @@ class Node:
         node.path, node.step, node.is_foreign = (*self.path, task.name), step, foreign
         node.is_saved &= task.is_saved and not foreign
         node.is_unmatched = foreign and not task.is_call and task.graphs_number is None
+        node.turn = None if task.name == START else turn
         node._in_try = slot not in self._middleware_calls if slot else not self._is_in_middleware()
         node.namespace = task.id if task.is_call else task.namespace
         if isinstance(task.position[0], int):
             node._subject = task.input
         return node
 
-    def _place_in_turn(self, task: Task) -> object:
+    def _foreign_turn(self, task: Task) -> InnerTurn | None:
         """A repeated call starts a new turn of a foreign graph, and another call can resume one."""
         number = task.graphs_number
         if number is None or not (slot := self.owner.calls.slots.get(("graph", number))):
-            return task.id
+            return None
         calls, key = self.outermost_calls(), f"turn/{task.checkpoint_id}"
-        new = [slot.name, slot.position()], task.step
+        new = fingerprint(self.key, slot.name, slot.place)[:16], task.step
         call, first_step = turn = self._turns.setdefault(number, calls.notes.get(key, new))
         if task.is_saved and key not in calls.notes:
             calls.note(key, turn)
-        return [call, task.step - first_step, task.position]
+        return InnerTurn(call, task.step - first_step)
 
     def outermost_calls(self) -> Calls:
         """These are saved, and outlive every retry inside their node."""

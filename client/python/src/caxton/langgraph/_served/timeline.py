@@ -8,7 +8,7 @@ from langchain_core.messages import BaseMessage, RemoveMessage
 
 from caxton._protocol import pb
 from caxton.errors import FinalFailure
-from caxton.langgraph._served import hooks
+from caxton.langgraph._served import decisions, hooks
 from caxton.langgraph._served.checkpoints import Marks
 from caxton.langgraph._served.nodes import Node
 
@@ -45,6 +45,8 @@ class Timeline:
             earlier = self.places.get(key)
             if self.has_gaps or not task.is_saved or (earlier and earlier["task_id"] == task.id):
                 return
+            if node.is_left_over(None):
+                return  # Its result must not replace that of the retry.
             place = self._marks.stored({"configurable": task.place()})["configurable"]
             place["task_id"] = task.id
             if callers := [each.key[:12] for each in node.lineage()[1:]]:
@@ -77,10 +79,12 @@ class Timeline:
         return node.key[:12] in self._inherited_callers
 
     async def inherited(self, node: Node, task: hooks.Task) -> list[tuple[str, Any]]:
-        """Returns the writes of a node that had finished before a fork."""
-        place = self.places.get(_key(node))
-        if not place or place["thread_id"] == task.thread:
+        """Returns the writes of a node that had finished before a fork, or led to an effect."""
+        if not (place := self.places.get(_key(node))):
             return []
+        if place["thread_id"] == task.thread:
+            is_kept = place["task_id"] != task.id and decisions.is_binding(self._live, node)
+            return await self._writes(place, task.input) if is_kept else []
         if not (writes := await self._writes(place, task.input)):
             problem = f"thread '{place['thread_id']}' no longer has the result of '{_key(node)}'"
             raise self._live.fail(
