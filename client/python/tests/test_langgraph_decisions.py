@@ -1,22 +1,28 @@
 """An inner graph that starts again keeps the decisions that led to its payments, or fails."""
 
+import operator
 import random
+import time
 from collections import Counter
-from typing import TypedDict
+from functools import reduce
+from typing import Annotated, TypedDict
 from uuid import uuid4
 
 import pytest
 from langchain.agents import create_agent
 from langchain_core.language_models import BaseChatModel
-from langchain_core.messages import AIMessage
+from langchain_core.messages import AIMessage, HumanMessage, RemoveMessage
 from langchain_core.outputs import ChatGeneration, ChatResult
+from langgraph.channels import DeltaChannel, UntrackedValue
 from langgraph.checkpoint.memory import InMemorySaver
-from langgraph.graph import END, START, MessagesState, StateGraph
+from langgraph.graph import END, START, MessagesState, StateGraph, add_messages
+from langgraph.types import Command, Send
 from test_langgraph_own_threads import thread
 from test_langgraph_retries import RETRY, Provider, retried
 
 from caxton import RunFailed, current_run
-from caxton.langgraph import serve_graph
+from caxton.langgraph import CaxtonSaver, serve_graph
+from caxton.langgraph._served import identity
 
 CHANGED = "returned another result than the one that led to its graph's effects"
 
@@ -160,3 +166,115 @@ def test_a_changed_field_of_the_state_fails_the_run(app):
     with pytest.raises(RunFailed, match=f"node 'n/choose' ran again and {CHANGED}"):
         retried(app, node)
     assert pay.calls == ["a"]
+
+
+def payer(pay, name):
+    async def charge(state):
+        await current_run().effect("pay", pay.send, name)
+
+    return name, charge
+
+
+def replayed(app, schema, first, make_input, **options):
+    """Returns the state of a subgraph whose first node has been followed by two payments."""
+    pay, results = Provider("b"), []
+    graph = StateGraph(schema).add_sequence([("first", first), payer(pay, "a"), payer(pay, "b")])
+    subgraph = graph.add_edge(START, "first").compile(**options)
+
+    async def node(state):
+        results.append(await subgraph.ainvoke(make_input()))
+
+    retried(app, node)
+    assert pay.calls == ["a", "b"]
+    return results[0]
+
+
+class Deltas(TypedDict):
+    messages: Annotated[list, DeltaChannel(lambda old, new: reduce(add_messages, new, old))]
+
+
+@pytest.mark.parametrize("schema", [MessagesState, Deltas])
+def test_a_reused_node_edits_the_messages_of_the_new_input(app, schema):
+    def tidy(state):
+        old, raw, kept = state["messages"]
+        changes = RemoveMessage(id=old.id), HumanMessage("edited", id=raw.id), kept
+        return {"messages": [*changes, AIMessage("done")]}
+
+    def request():
+        return {"messages": [HumanMessage(text) for text in ("old", "raw", "kept")]}
+
+    messages = replayed(app, schema, tidy, request)["messages"]
+    assert [each.text for each in messages] == ["edited", "kept", "done"]
+
+
+class Session(TypedDict, total=False):
+    token: str
+    created: int
+    client: Annotated[object, UntrackedValue]
+
+
+@pytest.mark.parametrize("saver", [None, False])
+def test_a_node_that_returns_its_input_keeps_that_of_the_retry(app, saver):
+    tokens = ["new", "expired"]
+    result = replayed(
+        app, Session, lambda state: state, lambda: {"token": tokens.pop()}, checkpointer=saver
+    )
+    assert result == {"token": "new"}
+
+
+def test_a_node_with_an_unsaved_value_runs_again(app):
+    client = object()
+    assert replayed(app, Session, lambda state: {"client": client}, dict) == {"client": client}
+
+
+def test_a_recorded_time_is_no_change_when_it_has_aged(app, monkeypatch):
+    created, ages = int(time.time()) + 3, [0, 60]
+
+    def stamp(state):
+        monkeypatch.setattr(identity, "_NOW_SECONDS", ages.pop())
+        return {"created": created}
+
+    assert replayed(app, Session, stamp, dict, checkpointer=False) == {"created": created}
+
+
+def test_a_reused_fan_out_loads_its_checkpoint_once(app, monkeypatch):
+    class Parts(TypedDict):
+        parts: Annotated[list, operator.add]
+
+    pay, loads, plain = Provider("b"), [], CaxtonSaver.aget_tuple
+    monkeypatch.setattr(CaxtonSaver, "aget_tuple", lambda *args: loads.append(1) or plain(*args))
+    graph = StateGraph(Parts).add_sequence(
+        [("part", lambda n: {"parts": [n]}), payer(pay, "a"), payer(pay, "b")]
+    )
+    graph.add_conditional_edges(START, lambda state: [Send("part", n) for n in range(40)])
+
+    async def node(state):
+        assert await graph.compile().ainvoke({"parts": []}) == {"parts": [*range(40)]}
+
+    retried(app, node)
+    assert pay.calls == ["a", "b"]
+    assert 0 < len(loads) < 20
+
+
+@pytest.mark.parametrize("saver", [None, False])
+def test_a_retry_keeps_the_failure_whose_error_handler_has_paid(app, saver):
+    pay, failures = Provider("mail"), [ValueError()]
+
+    async def card(state):
+        if failures:
+            raise failures.pop()
+        await pay("card")
+        return Command(goto="mail")
+
+    async def wallet(state):
+        await pay("wallet")
+        return Command(goto="mail")
+
+    graph = StateGraph(Session).add_node(card, error_handler=wallet).add_node(*payer(pay, "mail"))
+    subgraph = graph.add_edge(START, "card").compile(checkpointer=saver)
+
+    async def node(state):
+        await subgraph.ainvoke({})
+
+    retried(app, node)
+    assert pay.calls == ["wallet", "mail"]

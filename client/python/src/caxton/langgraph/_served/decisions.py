@@ -3,22 +3,27 @@
 Its keys follow its steps, so another choice of a model would repeat one effect and skip another.
 """
 
+from collections.abc import Iterator
+from contextlib import contextmanager
 from typing import Any
 
 from langchain_core.messages import BaseMessage
+from langgraph.errors import GraphBubbleUp
 from langgraph.types import Send
 
+from caxton import _failures
 from caxton._engine.divergence import ACTING_KINDS
 from caxton._engine.invocation import Invocation
 from caxton._engine.scope import Operation
+from caxton._log import describe
 from caxton._protocol import pb
-from caxton.errors import FinalFailure
+from caxton.errors import FinalFailure, OperationFailed
 from caxton.langgraph._served import hooks
 from caxton.langgraph._served.calls import REORDERED
 from caxton.langgraph._served.identity import fingerprint, lasting_parts
 from caxton.langgraph._served.nodes import Node
 
-_BEGAN = "began/"
+_RESULTS, _FAILURES = "results", "failures"
 _CHANGED = (
     "node '{}' ran again and returned another result than the one that led to its graph's effects, "
     "so the graph could repeat or skip a call. Submit a new turn for the remaining work. A "
@@ -31,18 +36,19 @@ def note_operation(node: Node, operation: Operation) -> None:
         calls = node.outermost_calls()
         for each in node.lineage():
             if each.turn:
-                calls.note_inner(each.turn.call, {_BEGAN + operation.key: each.turn.step})
+                calls.note_inner(each.turn.call, {operation.key: each.turn.step})
                 calls.start_flush()
 
 
-def is_binding(live: Invocation, node: Node) -> bool:
+def is_binding(live: Invocation, node: Node, has_failed: bool = False) -> bool:
     """Whether an effect that may have acted has followed this node in its graph."""
     if not node.turn:
         return False
-    notes = node.outermost_calls().inner[node.turn.call]
-    return any(
-        key.startswith(_BEGAN) and step > node.turn.step and _has_acted(live, key[len(_BEGAN) :])
-        for key, step in reversed([*notes.items()])
+    # An error handler runs in the step of the failed node.
+    steps, first = node.outermost_calls().inner[node.turn.call], node.turn.step + (not has_failed)
+    return max(steps.values(), default=-1) >= first and any(
+        step >= first and not key.startswith(node.prefix) and _has_acted(live, key)
+        for key, step in reversed([*steps.items()])
     )
 
 
@@ -53,18 +59,38 @@ def _has_acted(live: Invocation, key: str) -> bool:
     return bool(acts) or key in live.scheduler.operations or live.history.has_acted_in(key)
 
 
+@contextmanager
+def keeping_failure(live: Invocation, node: Node, task: hooks.Task) -> Iterator[None]:
+    """A node fails again if its error handler has led to an effect, which may be a fallback."""
+    if not (node.turn and task.has_error_handler):
+        yield
+        return
+    calls = node.outermost_calls()
+    if kept := calls.inner[_FAILURES].get(node.key):
+        if is_binding(live, node, has_failed=True):
+            raise _failures.read(kept[1], kept[0]).cause
+        calls.note_inner(_FAILURES, {node.key: None})
+    try:
+        yield
+    except Exception as error:
+        # A failed step or effect is already in the history.
+        if not isinstance(error, OperationFailed | GraphBubbleUp) and not node.is_left_over(None):
+            calls.note_inner(_FAILURES, {node.key: [describe(error), _failures.record(error)]})
+        raise
+
+
 async def compare(live: Invocation, node: Node, task: hooks.Task) -> None:
     """Call this when a node has finished. Another result matters only if an operation follows."""
     if not node.turn or not node.parent or node.is_left_over(None) or _changed(node):
         return
-    calls, key = node.outermost_calls(), f"result/{node.key}"
-    result = _digest(task.writes)
-    if calls.inner[node.turn.call].get(key, result) != result and is_binding(live, node):
+    calls, digests = node.outermost_calls(), _digests(task)
+    is_other = {*digests}.isdisjoint(calls.inner[_RESULTS].get(node.key, digests))
+    if is_other and is_binding(live, node):
         node.parent.changed_turns[node.turn.call, node.first_round] = "/".join(node.path)
     elif node.is_saved:
-        calls.inner[node.turn.call][key] = result
+        calls.inner[_RESULTS][node.key] = digests
     else:
-        calls.note_inner(node.turn.call, {key: result})
+        calls.note_inner(_RESULTS, {node.key: digests})
         await calls.flush()
 
 
@@ -84,12 +110,19 @@ def _changed(node: Node) -> str:
     return node.parent.changed_turns.get((node.turn.call, node.first_round), "")
 
 
-def _digest(writes: Any) -> str:
+def _digests(task: hooks.Task) -> list[str]:
+    """A recent time in the result may be the current one, or a recorded one that will recur."""
     try:
-        choices = _choices(list(writes))
+        choices = _choices([write for write in task.writes if _is_choice(task, *write)])
     except RecursionError:
-        return ""
-    return lasting_parts(choices)[0] or fingerprint(choices)[:16]
+        return [""]
+    return [exact := fingerprint(choices)[:16], lasting_parts(choices)[0] or exact]
+
+
+def _is_choice(task: hooks.Task, channel: str, value: Any) -> bool:
+    current = task.value(channel) if isinstance(value, str) and task.replaces(channel) else None
+    is_echo = isinstance(current, str) and value == current
+    return not is_echo and not task.is_untracked(channel)
 
 
 def _choices(value: Any) -> Any:

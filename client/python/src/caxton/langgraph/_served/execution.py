@@ -328,7 +328,8 @@ class Execution:
                 raise live.fail(LeaseLost("the run is paused, or its worker stops", "LEASE_LOST"))
         elif live.root.closed:
             live.check()
-        result = await self._execute(node, task)
+        with decisions.keeping_failure(live, node, task):
+            result = await self._execute(node, task)
         await node.calls.finish_writes()
         await decisions.compare(live, node, task)
         now = time.monotonic()

@@ -19,7 +19,7 @@ from typing import Any, NamedTuple, Protocol
 
 from langchain_core.messages import BaseMessage, HumanMessage
 from langchain_core.runnables import RunnableConfig
-from langgraph.channels import DeltaChannel, EphemeralValue
+from langgraph.channels import DeltaChannel, EphemeralValue, LastValue, UntrackedValue
 from langgraph.checkpoint.base import Checkpoint
 from langgraph.constants import TAG_HIDDEN
 from langgraph.pregel import Pregel
@@ -47,6 +47,7 @@ class Task:
     name: str
     input: Any
     writes: Any
+    channels: dict[str, Any]
     thread: str
     namespace: str
     checkpoint_id: str
@@ -62,6 +63,16 @@ class Task:
     graphs_number: int | None
     # Takes the writer of custom events, and includes the tries of a RetryPolicy.
     execute: Callable[[Callable[[Any], None]], Awaitable[Any]]
+
+    def value(self, channel: str) -> Any:
+        found = self.channels.get(channel)
+        return found.get() if found and found.is_available() else None
+
+    def replaces(self, channel: str) -> bool:
+        return isinstance(self.channels.get(channel), LastValue)
+
+    def is_untracked(self, channel: str) -> bool:
+        return isinstance(self.channels.get(channel), UntrackedValue)
 
     def place(self) -> dict[str, str]:
         return {
@@ -347,6 +358,7 @@ async def _run(
             name=task.name,
             input=task.input,
             writes=task.writes,
+            channels=loop.channels,
             thread=str(configurable.get("thread_id")),
             namespace=(
                 loop.checkpoint_config["configurable"]["checkpoint_ns"]

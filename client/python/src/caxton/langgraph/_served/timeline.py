@@ -4,23 +4,22 @@ import json
 import re
 from typing import Any
 
-from langchain_core.messages import BaseMessage, RemoveMessage
-
 from caxton._protocol import pb
 from caxton.errors import FinalFailure
 from caxton.langgraph._served import decisions, hooks
 from caxton.langgraph._served.checkpoints import Marks
 from caxton.langgraph._served.nodes import Node
+from caxton.langgraph._served.saved_writes import SavedWrites
 
 # Leaves most of the 10,000 entries of a history to the graph's own operations.
 _ENTRIES_MAX = 2000
 _AGAIN, _GAPS = ":again-", "later-nodes-omitted"
-_NO_RESULTS = (hooks.INTERRUPT, "__error", "__caxton")
 
 
 class Timeline:
     def __init__(self, marks: Marks) -> None:
         self._live, self._marks = marks.run._live, marks
+        self._saved = SavedWrites(marks.saver)
         # Where the checkpointer has each finished node's writes.
         self.places: dict[str, dict[str, Any]] = {
             key.partition(_AGAIN)[0]: json.loads(entry.result)
@@ -54,6 +53,8 @@ class Timeline:
             # Such a node records its calls, so it can run again.
             if node.round().keys and not (node.has_unrecorded_call or node.tool_count):
                 place["replayable"] = True
+            if any(task.is_untracked(channel) for channel, _ in task.writes):
+                place["untracked"] = True
             self.places[key] = place
             if earlier:
                 key, place["is_repeat"] = f"{key}{_AGAIN}{task.id[-8:]}", True
@@ -83,35 +84,15 @@ class Timeline:
         if not (place := self.places.get(_key(node))):
             return []
         if place["thread_id"] == task.thread:
-            is_kept = place["task_id"] != task.id and decisions.is_binding(self._live, node)
-            return await self._writes(place, task.input) if is_kept else []
-        if not (writes := await self._writes(place, task.input)):
+            is_whole = place["task_id"] != task.id and "untracked" not in place
+            is_kept = is_whole and decisions.is_binding(self._live, node)
+            return await self._saved.read(place, task) if is_kept else []
+        if not (writes := await self._saved.read(place, task)):
             problem = f"thread '{place['thread_id']}' no longer has the result of '{_key(node)}'"
             raise self._live.fail(
                 FinalFailure(f"{problem}. Fork from that entry or an earlier one")
             )
         return writes
-
-    async def _writes(self, place: dict[str, Any], state: Any) -> list[tuple[str, Any]]:
-        if not (saved := await self._marks.saver.aget_tuple({"configurable": place})):
-            return []
-        given = saved.checkpoint["channel_values"]
-        fields = state if isinstance(state, dict) else getattr(state, "__dict__", {})
-        return [
-            (channel, _without_echoes(value, given.get(channel), fields.get(channel)))
-            for task_id, channel, value in saved.pending_writes or ()
-            if task_id == place["task_id"] and not channel.startswith(_NO_RESULTS)
-        ]
-
-
-def _without_echoes(written: Any, given: Any, current: Any) -> Any:
-    """A subgraph also returns the messages of the input, which now have other ids."""
-    if not all(isinstance(each, list) for each in (written, given, current)) or any(
-        not isinstance(each, BaseMessage) or isinstance(each, RemoveMessage) for each in written
-    ):
-        return written
-    old, new = ({getattr(each, "id", None) for each in side} for side in (given, current))
-    return [each for each in written if not each.id or each.id in new or each.id not in old]
 
 
 def _key(node: Node) -> str:

@@ -1,0 +1,85 @@
+"""Fits the saved writes of a finished node to the state of a fork or a retry."""
+
+import threading
+from collections import defaultdict
+from typing import Any, NamedTuple
+
+from langchain_core.messages import BaseMessage
+
+from caxton._runtime import Job, start_io
+from caxton.langgraph._served import hooks
+from caxton.langgraph._served.identity import fingerprint
+from caxton.langgraph.saver import CaxtonSaver
+
+Writes = list[tuple[str, Any]]
+_NO_RESULTS = (hooks.INTERRUPT, "__error", "__caxton")
+_STEPS_MAX = 32
+
+
+class _Step(NamedTuple):
+    given: dict[str, Any]
+    writes: dict[str, Writes]
+
+
+class SavedWrites:
+    def __init__(self, saver: CaxtonSaver) -> None:
+        self._saver, self._lock = saver, threading.Lock()
+        # The nodes of a fan-out share a checkpoint, which has the writes of all of them.
+        self._steps: dict[str, Job[_Step]] = {}
+
+    async def read(self, place: dict[str, Any], task: hooks.Task) -> Writes:
+        with self._lock:
+            if not (loading := self._steps.get(id := place["checkpoint_id"])):
+                loading = self._steps[id] = start_io(self._load(place, task.channels))
+                if len(self._steps) > _STEPS_MAX:
+                    del self._steps[next(iter(self._steps))]
+        await loading.wait()
+        given, writes = loading.result()
+        return [
+            (channel, _fitted(value, given.get(channel), task, channel))
+            for channel, value in writes.get(place["task_id"], ())
+        ]
+
+    async def _load(self, place: dict[str, Any], channels: dict[str, Any]) -> _Step:
+        if not (saved := await self._saver.aget_tuple({"configurable": place})):
+            return _Step({}, {})
+        writes: dict[str, Writes] = defaultdict(list)
+        for task_id, channel, value in saved.pending_writes or ():
+            if not channel.startswith(_NO_RESULTS):
+                writes[task_id].append((channel, value))
+        deltas = {name: each for name, each in channels.items() if hooks.is_delta(each)}
+        rebuilt = await hooks.state(deltas, self._saver, saved) if deltas else {}
+        return _Step(saved.checkpoint["channel_values"] | rebuilt, writes)
+
+
+def _fitted(written: Any, given: Any, task: hooks.Task, channel: str) -> Any:
+    """A node may return parts of its input, which must not replace those of the present one."""
+    if given is None or (current := task.value(channel)) is None:
+        return written
+    if task.replaces(channel):
+        is_echo = (digest := fingerprint(written)) and digest == fingerprint(given)
+        return current if is_echo else written
+    messages = written if isinstance(written, list) else [written]
+    has_ids = any(isinstance(each, BaseMessage) and each.id for each in messages)
+    if not (has_ids and isinstance(given, list) and isinstance(current, list)):
+        return written
+    ids = _new_ids(given, current, {getattr(each, "id", None) for each in messages})
+    if not ids:
+        return written
+    return [
+        each.model_copy(update={"id": ids[id]}) if id in ids else each
+        for each in messages
+        if ids.get(id := getattr(each, "id", None), True)
+    ]
+
+
+def _new_ids(given: list[Any], current: list[Any], wanted: set[Any]) -> dict[Any, str | None]:
+    """The messages of the input have other ids each time. A missing one maps to None."""
+    old, new = ({m.id: m for m in side if isinstance(m, BaseMessage)} for side in (given, current))
+    if wanted.isdisjoint(old.keys() - new.keys()):
+        return {}
+    by_content: dict[str, list[str | None]] = defaultdict(list)
+    for id in reversed([id for id in new if id not in old]):
+        by_content[fingerprint(new[id])].append(id)
+    equal = {id: by_content[fingerprint(old[id])] for id in old if id not in new}
+    return {id: candidates.pop() if candidates else None for id, candidates in equal.items()}
