@@ -16,6 +16,7 @@ from langchain_core.outputs import ChatGeneration, ChatResult
 from langgraph.channels import DeltaChannel, UntrackedValue
 from langgraph.checkpoint.memory import InMemorySaver
 from langgraph.graph import END, START, MessagesState, StateGraph, add_messages
+from langgraph.graph.message import REMOVE_ALL_MESSAGES
 from langgraph.types import Command, Send
 from test_langgraph_own_threads import thread
 from test_langgraph_retries import RETRY, Provider, retried
@@ -207,6 +208,49 @@ def test_a_reused_node_edits_the_messages_of_the_new_input(app, schema):
     assert [each.text for each in messages] == ["edited", "kept", "done"]
 
 
+@pytest.mark.parametrize("trims", [False, True])
+def test_a_node_that_edits_a_changed_message_runs_again(app, trims):
+    texts = ["second secret", "first secret"]
+
+    def redact(state):
+        last = state["messages"][-1]
+        edited = HumanMessage(last.text.replace("secret", "***"), id=last.id)
+        return {"messages": [RemoveMessage(id=REMOVE_ALL_MESSAGES), last] if trims else edited}
+
+    result = replayed(app, MessagesState, redact, lambda: {"messages": [texts.pop()]})
+    assert [each.text for each in result["messages"]] == [
+        "second secret" if trims else "second ***"
+    ]
+
+
+def test_the_wording_of_a_plain_message_is_no_change(app):
+    def say(state):
+        return {"messages": [{"role": "assistant", "content": str(uuid4())}]}
+
+    assert len(replayed(app, MessagesState, say, dict, checkpointer=False)["messages"]) == 1
+
+
+def test_each_retry_gets_its_own_copy_of_a_reused_result(app):
+    class Plan(TypedDict):
+        todo: list[str]
+
+    pay = Provider("b", "b")
+
+    async def charge(state):
+        await current_run().effect("pay", pay.send, state["todo"].pop(0))
+        return {"todo": state["todo"]}
+
+    graph = StateGraph(Plan).add_sequence([("plan", lambda state: {"todo": list("abc")}), charge])
+    graph.add_conditional_edges("charge", lambda state: "charge" if state["todo"] else END)
+    subgraph = graph.add_edge(START, "plan").compile()
+
+    async def node(state):
+        await subgraph.ainvoke({})
+
+    retried(app, node)
+    assert pay.calls == list("abc")
+
+
 class Session(TypedDict, total=False):
     token: str
     created: int
@@ -220,6 +264,12 @@ def test_a_node_that_returns_its_input_keeps_that_of_the_retry(app, saver):
         app, Session, lambda state: state, lambda: {"token": tokens.pop()}, checkpointer=saver
     )
     assert result == {"token": "new"}
+
+
+def test_a_result_that_equals_the_old_input_is_not_taken_for_it(app):
+    tokens = ["other", "own"]
+    result = replayed(app, Session, lambda state: {"token": "own"}, lambda: {"token": tokens.pop()})
+    assert result == {"token": "own"}
 
 
 def test_a_node_with_an_unsaved_value_runs_again(app):

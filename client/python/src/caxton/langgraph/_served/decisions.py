@@ -4,10 +4,10 @@ Its keys follow its steps, so another choice of a model would repeat one effect 
 """
 
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from typing import Any
 
-from langchain_core.messages import BaseMessage
+from langchain_core.messages import BaseMessage, convert_to_messages
 from langgraph.errors import GraphBubbleUp
 from langgraph.types import Send
 
@@ -111,18 +111,29 @@ def _changed(node: Node) -> str:
 
 
 def _digests(task: hooks.Task) -> list[str]:
-    """A recent time in the result may be the current one, or a recorded one that will recur."""
+    """Any of these may recur, because a recent time or an echo of the input can be a constant."""
+    writes = [(c, _as_messages(c, value)) for c, value in task.writes if not task.is_untracked(c)]
     try:
-        choices = _choices([write for write in task.writes if _is_choice(task, *write)])
+        forms = _choices(writes), _choices([each for each in writes if not _is_echo(task, *each)])
     except RecursionError:
         return [""]
-    return [exact := fingerprint(choices)[:16], lasting_parts(choices)[0] or exact]
+    digests = {d for each in forms for d in (fingerprint(each)[:16], lasting_parts(each)[0])}
+    return sorted(digests - {""}) or [""]
 
 
-def _is_choice(task: hooks.Task, channel: str, value: Any) -> bool:
-    current = task.value(channel) if isinstance(value, str) and task.replaces(channel) else None
-    is_echo = isinstance(current, str) and value == current
-    return not is_echo and not task.is_untracked(channel)
+def _is_echo(task: hooks.Task, channel: str, value: Any) -> bool:
+    current = task.value(channel) if task.replaces(channel) else None
+    # The node may have changed a mutable value in place.
+    return (
+        isinstance(value, str | int | float) and type(current) is type(value) and value == current
+    )
+
+
+def _as_messages(channel: str, value: Any) -> Any:
+    with suppress(Exception):  # A field with that name can hold anything.
+        if channel == "messages":
+            return convert_to_messages(value if isinstance(value, list) else [value])
+    return value
 
 
 def _choices(value: Any) -> Any:

@@ -2,9 +2,11 @@
 
 import threading
 from collections import defaultdict
+from contextlib import suppress
+from copy import deepcopy
 from typing import Any, NamedTuple
 
-from langchain_core.messages import BaseMessage
+from langchain_core.messages import BaseMessage, RemoveMessage
 
 from caxton._runtime import Job, start_io
 from caxton.langgraph._served import hooks
@@ -27,7 +29,8 @@ class SavedWrites:
         # The nodes of a fan-out share a checkpoint, which has the writes of all of them.
         self._steps: dict[str, Job[_Step]] = {}
 
-    async def read(self, place: dict[str, Any], task: hooks.Task) -> Writes:
+    async def read(self, place: dict[str, Any], task: hooks.Task) -> tuple[Writes, bool]:
+        """Also returns whether they fit for certain, although the input may have changed."""
         with self._lock:
             if not (loading := self._steps.get(id := place["checkpoint_id"])):
                 loading = self._steps[id] = start_io(self._load(place, task.channels))
@@ -35,10 +38,18 @@ class SavedWrites:
                     del self._steps[next(iter(self._steps))]
         await loading.wait()
         given, writes = loading.result()
-        return [
-            (channel, _fitted(value, given.get(channel), task, channel))
-            for channel, value in writes.get(place["task_id"], ())
-        ]
+        fitted, fits = [], True
+        for channel, value in writes.get(place["task_id"], ()):
+            # Later nodes may change the value, and another retry needs it again.
+            with suppress(Exception):
+                value = deepcopy(value)
+            if task.replaces(channel):
+                is_whole = not _may_be_echo(value, given.get(channel), task.value(channel))
+            else:
+                value, is_whole = _with_new_ids(value, given.get(channel), task.value(channel))
+            fitted.append((channel, value))
+            fits &= is_whole
+        return fitted, fits
 
     async def _load(self, place: dict[str, Any], channels: dict[str, Any]) -> _Step:
         if not (saved := await self._saver.aget_tuple({"configurable": place})):
@@ -52,25 +63,28 @@ class SavedWrites:
         return _Step(saved.checkpoint["channel_values"] | rebuilt, writes)
 
 
-def _fitted(written: Any, given: Any, task: hooks.Task, channel: str) -> Any:
-    """A node may return parts of its input, which must not replace those of the present one."""
-    if given is None or (current := task.value(channel)) is None:
-        return written
-    if task.replaces(channel):
-        is_echo = (digest := fingerprint(written)) and digest == fingerprint(given)
-        return current if is_echo else written
+def _may_be_echo(written: Any, given: Any, current: Any) -> bool:
+    """It equals a field of the old input that has changed, perhaps by coincidence."""
+    return given is not None and fingerprint(written) == fingerprint(given) != fingerprint(current)
+
+
+def _with_new_ids(written: Any, given: Any, current: Any) -> tuple[Any, bool]:
+    """Also returns whether that has kept every edit of the input's messages."""
     messages = written if isinstance(written, list) else [written]
-    has_ids = any(isinstance(each, BaseMessage) and each.id for each in messages)
-    if not (has_ids and isinstance(given, list) and isinstance(current, list)):
-        return written
-    ids = _new_ids(given, current, {getattr(each, "id", None) for each in messages})
-    if not ids:
-        return written
+    own = {each.id: each for each in messages if isinstance(each, BaseMessage) and each.id}
+    if not (own and isinstance(given, list) and isinstance(current, list)):
+        return written, True
+    if not (ids := _new_ids(given, current, {*own})):
+        return written, True
+    lost = [
+        each for each in given if (id := getattr(each, "id", None)) in own and not ids.get(id, 1)
+    ]
+    removes = any(isinstance(each, RemoveMessage) for each in messages)
     return [
         each.model_copy(update={"id": ids[id]}) if id in ids else each
         for each in messages
         if ids.get(id := getattr(each, "id", None), True)
-    ]
+    ], not any(removes or fingerprint(each) != fingerprint(own[each.id]) for each in lost)
 
 
 def _new_ids(given: list[Any], current: list[Any], wanted: set[Any]) -> dict[Any, str | None]:

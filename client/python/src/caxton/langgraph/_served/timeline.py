@@ -85,9 +85,12 @@ class Timeline:
             return []
         if place["thread_id"] == task.thread:
             is_whole = place["task_id"] != task.id and "untracked" not in place
-            is_kept = is_whole and decisions.is_binding(self._live, node)
-            return await self._saved.read(place, task) if is_kept else []
-        if not (writes := await self._saved.read(place, task)):
+            if not (is_whole and decisions.is_binding(self._live, node)):
+                return []
+            writes, fits = await self._saved.read(place, task)
+            return writes if fits else []
+        writes, _ = await self._saved.read(place, task)
+        if not writes:
             problem = f"thread '{place['thread_id']}' no longer has the result of '{_key(node)}'"
             raise self._live.fail(
                 FinalFailure(f"{problem}. Fork from that entry or an earlier one")
