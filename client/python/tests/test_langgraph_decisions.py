@@ -4,6 +4,7 @@ import operator
 import random
 import time
 from collections import Counter
+from contextlib import nullcontext
 from functools import reduce
 from typing import Annotated, TypedDict
 from uuid import uuid4
@@ -21,7 +22,7 @@ from langgraph.types import Command, Send
 from test_langgraph_own_threads import thread
 from test_langgraph_retries import RETRY, Provider, retried
 
-from caxton import RunFailed, current_run
+from caxton import App, RunFailed, current_run
 from caxton.langgraph import CaxtonSaver, serve_graph
 from caxton.langgraph._served import identity
 
@@ -142,6 +143,19 @@ def test_a_graph_that_cannot_keep_its_choices_pays_only_if_they_recur(app, way, 
             with pytest.raises(RunFailed, match=CHANGED):
                 run.result_sync(30)
     assert pay.calls == list(paid)
+
+
+def test_a_graph_that_now_ends_early_does_not_hide_its_payment(app):
+    pay, choices = Provider("mail"), [[], ["a"]]
+    agent = shopper(pay, "a", lambda left: choices.pop(), checkpointer=False)
+
+    async def node(state):
+        await agent.ainvoke({"messages": ["Buy."]})
+        await pay("mail")
+
+    with pytest.raises(RunFailed, match=CHANGED):
+        retried(app, node)
+    assert pay.calls == ["a"]
 
 
 def test_a_changed_field_of_the_state_fails_the_run(app):
@@ -328,3 +342,28 @@ def test_a_retry_keeps_the_failure_whose_error_handler_has_paid(app, saver):
 
     retried(app, node)
     assert pay.calls == ["wallet", "mail"]
+
+
+@pytest.mark.parametrize("nested", [False, pytest.param(True, marks=pytest.mark.long)])
+@pytest.mark.parametrize("start", ["card.", "report."])
+@pytest.mark.parametrize("change", ["added", "removed", "later"])
+def test_a_fork_on_a_shifted_graph_repeats_no_payment(app, nested, start, change):
+    pay, audit = Provider(), ("audit", lambda state: None)
+    charge, report = payer(pay, "card"), ("report", lambda state: None)
+
+    def served(app, *nodes):
+        graph = StateGraph(Session).add_sequence(nodes).add_edge(START, nodes[0][0])
+        if nested:
+            graph = StateGraph(Session).add_node("n", graph.compile()).add_edge(START, "n")
+        return serve_graph(app, graph.compile(), name="g")
+
+    old = served(app, *[audit] * (change == "removed"), charge, report)
+    with app.worker():
+        (original := old.submit_sync({})).result_sync(30)
+    nodes = {"added": [audit, charge], "removed": [charge], "later": [charge, audit]}[change]
+    served(new := App(app.client), *nodes, report)
+    with new.worker():
+        fork = original.fork_sync(next(e.key for e in original.history_sync() if start in e.key))
+        with nullcontext() if change == "later" else pytest.raises(RunFailed, match="could repeat"):
+            fork.result_sync(30)
+    assert pay.calls == ["card"]

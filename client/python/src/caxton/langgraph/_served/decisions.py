@@ -19,15 +19,15 @@ from caxton._log import describe
 from caxton._protocol import pb
 from caxton.errors import FinalFailure, OperationFailed
 from caxton.langgraph._served import hooks
-from caxton.langgraph._served.calls import REORDERED
 from caxton.langgraph._served.identity import fingerprint, lasting_parts
 from caxton.langgraph._served.nodes import Node
 
 _RESULTS, _FAILURES = "results", "failures"
 _CHANGED = (
     "node '{}' ran again and returned another result than the one that led to its graph's effects, "
-    "so the graph could repeat or skip a call. Submit a new turn for the remaining work. A "
-    "subgraph without its own thread_id or checkpointer=False keeps such results"
+    "so the graph could repeat or skip a call. See the finished effects with 'caxton run show', "
+    "and submit a new turn for the remaining work. A subgraph without its own thread_id or "
+    "checkpointer=False keeps such results"
 )
 
 
@@ -80,34 +80,18 @@ def keeping_failure(live: Invocation, node: Node, task: hooks.Task) -> Iterator[
 
 
 async def compare(live: Invocation, node: Node, task: hooks.Task) -> None:
-    """Call this when a node has finished. Another result matters only if an operation follows."""
-    if not node.turn or not node.parent or node.is_left_over(None) or _changed(node):
+    """Call this when a node has finished. Even a graph that now ends would hide its effects."""
+    if not node.turn or node.is_left_over(None):
         return
     calls, digests = node.outermost_calls(), _digests(task)
     is_other = {*digests}.isdisjoint(calls.inner[_RESULTS].get(node.key, digests))
     if is_other and is_binding(live, node):
-        node.parent.changed_turns[node.turn.call, node.first_round] = "/".join(node.path)
-    elif node.is_saved:
+        raise live.fail(FinalFailure(_CHANGED.format("/".join(node.path))))
+    if node.is_saved:
         calls.inner[_RESULTS][node.key] = digests
     else:
         calls.note_inner(_RESULTS, {node.key: digests})
         await calls.flush()
-
-
-def refusal(node: Node) -> FinalFailure | None:
-    """Says why the node must begin no operation."""
-    for each in node.lineage():
-        if each.is_unmatched:
-            return FinalFailure(REORDERED)
-        if name := _changed(each):
-            return FinalFailure(_CHANGED.format(name))
-    return None
-
-
-def _changed(node: Node) -> str:
-    if not node.turn or not node.parent:
-        return ""
-    return node.parent.changed_turns.get((node.turn.call, node.first_round), "")
 
 
 def _digests(task: hooks.Task) -> list[str]:

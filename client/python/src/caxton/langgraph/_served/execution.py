@@ -23,6 +23,7 @@ from caxton._runtime import is_blocking, run_sync
 from caxton.errors import FinalFailure, HandlerExit, LeaseLost, OperationFailed
 from caxton.langgraph._served import decisions, hooks
 from caxton.langgraph._served.answers import Answers
+from caxton.langgraph._served.calls import REORDERED
 from caxton.langgraph._served.checkpoints import Marks
 from caxton.langgraph._served.counters import Counts, counting
 from caxton.langgraph._served.except_clauses import is_cleaning_up
@@ -119,8 +120,8 @@ class Execution:
 
     def check_caller(self) -> None:
         self._end_left_over()
-        if (node := calling_node()) and (refusal := decisions.refusal(node)):
-            raise self._live.fail(refusal)
+        if (node := calling_node()) and any(each.is_unmatched for each in node.lineage()):
+            raise self._live.fail(FinalFailure(REORDERED))
         # After the answer, a cleanup would count as done, although the node's work comes only then.
         if isinstance(stop := sys.exception(), GraphInterrupt) and is_cleaning_up():
             raise stop
@@ -319,6 +320,7 @@ class Execution:
             saved := self._marks.interrupts.pop(task.id, None)
         ) and not self._answers.release_a_node(saved):
             raise GraphInterrupt(saved)
+        self._timeline.check_step(node, task)
         if writes := await self._timeline.inherited(node, task):
             task.writes.extend(writes)
             return dict(writes).get(hooks.RETURN)

@@ -48,6 +48,8 @@ class Task:
     input: Any
     writes: Any
     channels: dict[str, Any]
+    # All tasks of its step, by id.
+    step_tasks: dict[str, Any]
     thread: str
     namespace: str
     checkpoint_id: str
@@ -359,6 +361,7 @@ async def _run(
             input=task.input,
             writes=task.writes,
             channels=loop.channels,
+            step_tasks=loop.tasks,
             thread=str(configurable.get("thread_id")),
             namespace=(
                 loop.checkpoint_config["configurable"]["checkpoint_ns"]

@@ -96,8 +96,6 @@ class Node:
         self.turn: InnerTurn | None = None
         # By its number, the turn that each call of a foreign graph runs, and its first step.
         self._turns: dict[int, tuple[str, int]] = {}
-        # By turn and round, the inner node that has left the path of earlier effects.
-        self.changed_turns: dict[tuple[str, int], str] = {}
         self.is_saved = True
         self.has_failed = self.has_response = self.tool_has_failed = False
         self.has_unrecorded_call = False

@@ -2,8 +2,10 @@
 
 import json
 import re
+from collections import defaultdict
 from typing import Any
 
+from caxton._engine.divergence import ACTING_KINDS
 from caxton._protocol import pb
 from caxton.errors import FinalFailure
 from caxton.langgraph._served import decisions, hooks
@@ -14,6 +16,10 @@ from caxton.langgraph._served.saved_writes import SavedWrites
 # Leaves most of the 10,000 entries of a history to the graph's own operations.
 _ENTRIES_MAX = 2000
 _AGAIN, _GAPS = ":again-", "later-nodes-omitted"
+_MOVED = (
+    "this fork reuses node '{}', but its graph now runs '{}' at that step, so it could repeat a "
+    "reused effect. Fork on the original's code, or from an earlier entry"
+)
 
 
 class Timeline:
@@ -32,6 +38,13 @@ class Timeline:
             if place["thread_id"] != marks.thread
             for caller in place.get("callers", ())
         }
+        # In a fork that reuses effects, the names of the reused nodes of each step.
+        self._steps: dict[str, set[str]] = defaultdict(set)
+        entries = list(self._live.history.entries.values())
+        if any(e.reused and e.kind in ACTING_KINDS and not e.failure for e in entries):
+            for place in self.places.values():
+                if place["thread_id"] != marks.thread and "step" in place:
+                    self._steps[place["step"]].add(place["name"])
         self.has_gaps = _GAPS in self._live.history.entries
         if self.has_gaps and self._live.history.entries[_GAPS].reused:
             raise FinalFailure(
@@ -50,6 +63,8 @@ class Timeline:
             place["task_id"] = task.id
             if callers := [each.key[:12] for each in node.lineage()[1:]]:
                 place["callers"] = callers
+            if step_key := _step_key(node, task):
+                place["step"], place["name"] = step_key, task.name
             # Such a node records its calls, so it can run again.
             if node.round().keys and not (node.has_unrecorded_call or node.tool_count):
                 place["replayable"] = True
@@ -69,6 +84,13 @@ class Timeline:
             live.scheduler.advance()
         if written:
             await written.wait_or(live.scheduler.closed)
+
+    def check_step(self, node: Node, task: hooks.Task) -> None:
+        """Keys follow the steps, so a fork on another path would repeat the effects it reuses."""
+        if names := self._steps.get(step := _step_key(node, task)):
+            if missing := names - {each.name for each in list(task.step_tasks.values())}:
+                raise self._live.fail(FinalFailure(_MOVED.format(min(missing), task.name)))
+            self._steps.pop(step, None)
 
     def visit(self, node: Node) -> str:
         """Is not empty if the node has finished before, which has used up its approvals."""
@@ -96,6 +118,13 @@ class Timeline:
                 FinalFailure(f"{problem}. Fork from that entry or an earlier one")
             )
         return writes
+
+
+def _step_key(node: Node, task: hooks.Task) -> str:
+    """Tasks and error handlers join a step later."""
+    if task.is_call or node.is_foreign or task.name.startswith("__"):
+        return ""
+    return f"{node.turn.call if node.turn else ''}.{node.step}"
 
 
 def _key(node: Node) -> str:
