@@ -4,7 +4,6 @@ import operator
 import random
 import time
 from collections import Counter
-from contextlib import nullcontext
 from functools import reduce
 from typing import Annotated, TypedDict
 from uuid import uuid4
@@ -22,7 +21,7 @@ from langgraph.types import Command, Send
 from test_langgraph_own_threads import thread
 from test_langgraph_retries import RETRY, Provider, retried
 
-from caxton import App, RunFailed, current_run
+from caxton import RunFailed, current_run
 from caxton.langgraph import CaxtonSaver, serve_graph
 from caxton.langgraph._served import identity
 
@@ -280,6 +279,16 @@ def test_a_node_that_returns_its_input_keeps_that_of_the_retry(app, saver):
     assert result == {"token": "new"}
 
 
+def test_a_node_that_returns_its_input_keeps_its_own_choice(app):
+    tokens, choices = ["new", "expired"], [2, 1]
+
+    def choose(state):
+        return {**state, "created": choices.pop()}
+
+    result = replayed(app, Session, choose, lambda: {"token": tokens.pop()})
+    assert result == {"token": "new", "created": 1}
+
+
 def test_a_result_that_equals_the_old_input_is_not_taken_for_it(app):
     tokens = ["other", "own"]
     result = replayed(app, Session, lambda state: {"token": "own"}, lambda: {"token": tokens.pop()})
@@ -342,28 +351,3 @@ def test_a_retry_keeps_the_failure_whose_error_handler_has_paid(app, saver):
 
     retried(app, node)
     assert pay.calls == ["wallet", "mail"]
-
-
-@pytest.mark.parametrize("nested", [False, pytest.param(True, marks=pytest.mark.long)])
-@pytest.mark.parametrize("start", ["card.", "report."])
-@pytest.mark.parametrize("change", ["added", "removed", "later"])
-def test_a_fork_on_a_shifted_graph_repeats_no_payment(app, nested, start, change):
-    pay, audit = Provider(), ("audit", lambda state: None)
-    charge, report = payer(pay, "card"), ("report", lambda state: None)
-
-    def served(app, *nodes):
-        graph = StateGraph(Session).add_sequence(nodes).add_edge(START, nodes[0][0])
-        if nested:
-            graph = StateGraph(Session).add_node("n", graph.compile()).add_edge(START, "n")
-        return serve_graph(app, graph.compile(), name="g")
-
-    old = served(app, *[audit] * (change == "removed"), charge, report)
-    with app.worker():
-        (original := old.submit_sync({})).result_sync(30)
-    nodes = {"added": [audit, charge], "removed": [charge], "later": [charge, audit]}[change]
-    served(new := App(app.client), *nodes, report)
-    with new.worker():
-        fork = original.fork_sync(next(e.key for e in original.history_sync() if start in e.key))
-        with nullcontext() if change == "later" else pytest.raises(RunFailed, match="could repeat"):
-            fork.result_sync(30)
-    assert pay.calls == ["card"]

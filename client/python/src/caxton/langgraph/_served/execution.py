@@ -27,6 +27,7 @@ from caxton.langgraph._served.calls import REORDERED
 from caxton.langgraph._served.checkpoints import Marks
 from caxton.langgraph._served.counters import Counts, counting
 from caxton.langgraph._served.except_clauses import is_cleaning_up
+from caxton.langgraph._served.forks import ForkPath
 from caxton.langgraph._served.identity import fingerprint
 from caxton.langgraph._served.nodes import Node, calling_node, current_node, node_context
 from caxton.langgraph._served.restarts import Restarts
@@ -65,6 +66,7 @@ class Execution:
         self._marks, self._answers, self._timeline = marks, answers, timeline
         self._streams, self._restarts = streams, restarts
         self._live, self._root = marks.run._live, Node()
+        self._fork_path = ForkPath(self._live)
         self._failures = SiblingFailures(self._live, self._root)
         self._timeouts = self._live.node_timeouts or NodeTimeouts(self._live.scheduler)
         self._live.node_timeouts = self._timeouts
@@ -134,6 +136,7 @@ class Execution:
     def check(self, operation: Operation) -> None:
         if (node := calling_node()) and node.parent:
             self._restarts.check(node, operation)
+            self._fork_path.check_effect(node, operation)
             check_key(self._live.history, node, operation.key)
             keep_handled_failure(
                 self._live, operation.key, self._failures.raised.get(operation.key)
@@ -320,8 +323,9 @@ class Execution:
             saved := self._marks.interrupts.pop(task.id, None)
         ) and not self._answers.release_a_node(saved):
             raise GraphInterrupt(saved)
-        self._timeline.check_step(node, task)
-        if writes := await self._timeline.inherited(node, task):
+        self._fork_path.check_step(node, task)
+        writes, renewed = await self._timeline.inherited(node, task)
+        if writes and not renewed:
             task.writes.extend(writes)
             return dict(writes).get(hooks.RETURN)
         if node.parent is self._root:
@@ -333,7 +337,12 @@ class Execution:
         with decisions.keeping_failure(live, node, task):
             result = await self._execute(node, task)
         await node.calls.finish_writes()
-        await decisions.compare(live, node, task)
+        if writes:
+            fresh = [write for write in task.writes if write[0] in renewed]
+            task.writes.clear()
+            task.writes.extend([*fresh, *(write for write in writes if write[0] not in renewed)])
+        else:
+            await decisions.compare(live, node, task)
         now = time.monotonic()
         live.longest_call = max(live.longest_call, now - max(begun, live.root.waited_until))
         if not task.is_hidden and not node.is_foreign:

@@ -5,7 +5,7 @@ import zlib
 
 from caxton._engine.invocation import Invocation
 from caxton._engine.scope import Operation
-from caxton._protocol import Message, pb
+from caxton._protocol import pb
 from caxton.errors import FinalFailure
 from caxton.langgraph._served.identity import fingerprint
 from caxton.langgraph._served.nodes import Node
@@ -19,10 +19,6 @@ class Restarts:
         self._count = 0
         while f"restart/{self._count + 1}" in self._live.history.entries:
             self._count += 1
-        # A fork's effects after its last reused node belong to nodes that must reach them again.
-        reused = [each for each in self._live.history.entries.values() if each.reused]
-        last = max((each.outcome for each in reused if each.key.startswith("node/")), default=0)
-        self._unfinished = [each for each in reused if each.outcome > last]
 
     async def note_start(self, keeps_nodes: bool) -> None:
         if not keeps_nodes:
@@ -38,9 +34,6 @@ class Restarts:
         purpose = fingerprint(node.purpose(), key.removeprefix(node.prefix))
         own = operation.origin.arguments_digest = zlib.crc32(purpose.encode())
         entries = live.history.entries
-        for each in () if key in entries else self._unfinished:
-            if each.origin.arguments_digest == own and each.key not in live.history.reached:
-                _reject(node, each)
         # A subgraph without checkpoints starts again with each attempt.
         if not (restart := entries.get(f"restart/{self._count}")) and node.is_saved:
             return
@@ -61,16 +54,12 @@ class Restarts:
                 and self._reused(each.key) not in entries
             ]
         for clash in clashes:
-            _reject(node, clash)
+            if clash.state != pb.EFFECT_STATE_FAILED:
+                raise FinalFailure(
+                    f"the graph's path has changed since this run recorded '{clash.key}', and node "
+                    f"'{'/'.join(node.path)}' could repeat or skip that call. Submit a new turn "
+                    "for the remaining work"
+                )
 
     def _reused(self, key: str) -> str:
         return f"restart/{self._count}/{fingerprint(key)[:12]}"
-
-
-def _reject(node: Node, clash: Message) -> None:
-    if clash.state != pb.EFFECT_STATE_FAILED:
-        raise FinalFailure(
-            f"the graph's path has changed since this run recorded '{clash.key}', and node "
-            f"'{'/'.join(node.path)}' could repeat or skip that call. Submit a new turn "
-            "for the remaining work"
-        )

@@ -29,8 +29,8 @@ class SavedWrites:
         # The nodes of a fan-out share a checkpoint, which has the writes of all of them.
         self._steps: dict[str, Job[_Step]] = {}
 
-    async def read(self, place: dict[str, Any], task: hooks.Task) -> tuple[Writes, bool]:
-        """Also returns whether they fit for certain, although the input may have changed."""
+    async def read(self, place: dict[str, Any], task: hooks.Task) -> tuple[Writes, set[str]]:
+        """Also returns the channels whose writes may not fit, because the input has changed."""
         with self._lock:
             if not (loading := self._steps.get(id := place["checkpoint_id"])):
                 loading = self._steps[id] = start_io(self._load(place, task.channels))
@@ -38,7 +38,7 @@ class SavedWrites:
                     del self._steps[next(iter(self._steps))]
         await loading.wait()
         given, writes = loading.result()
-        fitted, fits = [], True
+        fitted, doubtful = [], set()
         for channel, value in writes.get(place["task_id"], ()):
             # Later nodes may change the value, and another retry needs it again.
             with suppress(Exception):
@@ -48,8 +48,9 @@ class SavedWrites:
             else:
                 value, is_whole = _with_new_ids(value, given.get(channel), task.value(channel))
             fitted.append((channel, value))
-            fits &= is_whole
-        return fitted, fits
+            if not is_whole:
+                doubtful.add(channel)
+        return fitted, doubtful
 
     async def _load(self, place: dict[str, Any], channels: dict[str, Any]) -> _Step:
         if not (saved := await self._saver.aget_tuple({"configurable": place})):

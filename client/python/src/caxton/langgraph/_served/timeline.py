@@ -2,24 +2,18 @@
 
 import json
 import re
-from collections import defaultdict
 from typing import Any
 
-from caxton._engine.divergence import ACTING_KINDS
 from caxton._protocol import pb
 from caxton.errors import FinalFailure
-from caxton.langgraph._served import decisions, hooks
+from caxton.langgraph._served import decisions, forks, hooks
 from caxton.langgraph._served.checkpoints import Marks
 from caxton.langgraph._served.nodes import Node
-from caxton.langgraph._served.saved_writes import SavedWrites
+from caxton.langgraph._served.saved_writes import SavedWrites, Writes
 
 # Leaves most of the 10,000 entries of a history to the graph's own operations.
 _ENTRIES_MAX = 2000
 _AGAIN, _GAPS = ":again-", "later-nodes-omitted"
-_MOVED = (
-    "this fork reuses node '{}', but its graph now runs '{}' at that step, so it could repeat a "
-    "reused effect. Fork on the original's code, or from an earlier entry"
-)
 
 
 class Timeline:
@@ -38,13 +32,6 @@ class Timeline:
             if place["thread_id"] != marks.thread
             for caller in place.get("callers", ())
         }
-        # In a fork that reuses effects, the names of the reused nodes of each step.
-        self._steps: dict[str, set[str]] = defaultdict(set)
-        entries = list(self._live.history.entries.values())
-        if any(e.reused and e.kind in ACTING_KINDS and not e.failure for e in entries):
-            for place in self.places.values():
-                if place["thread_id"] != marks.thread and "step" in place:
-                    self._steps[place["step"]].add(place["name"])
         self.has_gaps = _GAPS in self._live.history.entries
         if self.has_gaps and self._live.history.entries[_GAPS].reused:
             raise FinalFailure(
@@ -63,13 +50,13 @@ class Timeline:
             place["task_id"] = task.id
             if callers := [each.key[:12] for each in node.lineage()[1:]]:
                 place["callers"] = callers
-            if step_key := _step_key(node, task):
-                place["step"], place["name"] = step_key, task.name
+            if at := forks.position(node, task):
+                place["at"] = at
             # Such a node records its calls, so it can run again.
             if node.round().keys and not (node.has_unrecorded_call or node.tool_count):
                 place["replayable"] = True
-            if any(task.is_untracked(channel) for channel, _ in task.writes):
-                place["untracked"] = True
+            if untracked := sorted({name for name, _ in task.writes if task.is_untracked(name)}):
+                place["untracked"] = untracked
             self.places[key] = place
             if earlier:
                 key, place["is_repeat"] = f"{key}{_AGAIN}{task.id[-8:]}", True
@@ -85,13 +72,6 @@ class Timeline:
         if written:
             await written.wait_or(live.scheduler.closed)
 
-    def check_step(self, node: Node, task: hooks.Task) -> None:
-        """Keys follow the steps, so a fork on another path would repeat the effects it reuses."""
-        if names := self._steps.get(step := _step_key(node, task)):
-            if missing := names - {each.name for each in list(task.step_tasks.values())}:
-                raise self._live.fail(FinalFailure(_MOVED.format(min(missing), task.name)))
-            self._steps.pop(step, None)
-
     def visit(self, node: Node) -> str:
         """Is not empty if the node has finished before, which has used up its approvals."""
         place = self.places.get(_key(node))
@@ -101,30 +81,27 @@ class Timeline:
     def has_inherited_calls(self, node: Node) -> bool:
         return node.key[:12] in self._inherited_callers
 
-    async def inherited(self, node: Node, task: hooks.Task) -> list[tuple[str, Any]]:
-        """Returns the writes of a node that had finished before a fork, or led to an effect."""
+    async def inherited(self, node: Node, task: hooks.Task) -> tuple[Writes, set[str]]:
+        """Returns the writes of a node that had finished before a fork, or led to an effect.
+
+        Also returns the channels for which the node must run again.
+        """
         if not (place := self.places.get(_key(node))):
-            return []
+            return [], set()
         if place["thread_id"] == task.thread:
-            is_whole = place["task_id"] != task.id and "untracked" not in place
-            if not (is_whole and decisions.is_binding(self._live, node)):
-                return []
-            writes, fits = await self._saved.read(place, task)
-            return writes if fits else []
+            if place["task_id"] == task.id or not decisions.is_binding(self._live, node):
+                return [], set()
+            writes, doubtful = await self._saved.read(place, task)
+            # Messages contain decisions, so they must not be mixed with the old routing.
+            is_usable = all(map(task.replaces, doubtful))
+            return writes if is_usable else [], doubtful.union(place.get("untracked", ()))
         writes, _ = await self._saved.read(place, task)
         if not writes:
             problem = f"thread '{place['thread_id']}' no longer has the result of '{_key(node)}'"
             raise self._live.fail(
                 FinalFailure(f"{problem}. Fork from that entry or an earlier one")
             )
-        return writes
-
-
-def _step_key(node: Node, task: hooks.Task) -> str:
-    """Tasks and error handlers join a step later."""
-    if task.is_call or node.is_foreign or task.name.startswith("__"):
-        return ""
-    return f"{node.turn.call if node.turn else ''}.{node.step}"
+        return writes, set()
 
 
 def _key(node: Node) -> str:
