@@ -22,7 +22,11 @@ from caxton.langgraph._served import hooks
 from caxton.langgraph._served.identity import fingerprint, lasting_parts
 from caxton.langgraph._served.nodes import Node
 
-_RESULTS, _FAILURES = "results", "failures"
+_RESULTS, _FAILURES, _STEPS = "results", "failures", "steps"
+_MOVED = (
+    "an inner graph ran again and has reached node '{}' in place of '{}', so it could repeat an "
+    "effect. Restore the graph's earlier code, and resume the run"
+)
 _CHANGED = (
     "node '{}' ran again and returned another result than the one that led to its graph's effects, "
     "so the graph could repeat or skip a call. See the finished effects with 'caxton run show', "
@@ -40,12 +44,11 @@ def note_operation(node: Node, operation: Operation) -> None:
                 calls.start_flush()
 
 
-def is_binding(live: Invocation, node: Node, has_failed: bool = False) -> bool:
+def is_binding(live: Invocation, node: Node, in_its_step: bool = False) -> bool:
     """Whether an effect that may have acted has followed this node in its graph."""
     if not node.turn:
         return False
-    # An error handler runs in the step of the failed node.
-    steps, first = node.outermost_calls().inner[node.turn.call], node.turn.step + (not has_failed)
+    steps, first = node.outermost_calls().inner[node.turn.call], node.turn.step + (not in_its_step)
     return max(steps.values(), default=-1) >= first and any(
         step >= first and not key.startswith(node.prefix) and _has_acted(live, key)
         for key, step in reversed([*steps.items()])
@@ -59,6 +62,22 @@ def _has_acted(live: Invocation, key: str) -> bool:
     return bool(acts) or key in live.scheduler.operations or live.history.has_acted_in(key)
 
 
+def check_step(live: Invocation, node: Node, task: hooks.Task) -> None:
+    """New code that adds or removes a step changes the keys of all later ones."""
+    if not (node.turn and node.position and node.parent) or node.is_left_over(None):
+        return
+    if task.checkpoint_id not in node.parent.checked_steps:
+        calls, key, names = node.outermost_calls(), "{}.{}".format(*node.turn), task.step_names()
+        # A saved graph that continues in its namespace may have been edited.
+        start = fingerprint(task.namespace)[:8] if node.is_saved else ""
+        earlier_start, earlier_names = calls.inner[_STEPS].get(key, ("", ()))
+        missing = set() if start and start == earlier_start else {*earlier_names} - names
+        if missing and is_binding(live, node, in_its_step=True):
+            raise live.fail(FinalFailure(_MOVED.format("/".join(node.path), min(missing))))
+        calls.note_inner(_STEPS, {key: [start, sorted(names)]})
+        node.parent.checked_steps.add(task.checkpoint_id)
+
+
 @contextmanager
 def keeping_failure(live: Invocation, node: Node, task: hooks.Task) -> Iterator[None]:
     """A node fails again if its error handler has led to an effect, which may be a fallback."""
@@ -67,7 +86,8 @@ def keeping_failure(live: Invocation, node: Node, task: hooks.Task) -> Iterator[
         return
     calls = node.outermost_calls()
     if kept := calls.inner[_FAILURES].get(node.key):
-        if is_binding(live, node, has_failed=True):
+        # An error handler runs in the step of the failed node.
+        if is_binding(live, node, in_its_step=True):
             raise _failures.read(kept[1], kept[0]).cause
         calls.note_inner(_FAILURES, {node.key: None})
     try:
@@ -87,10 +107,8 @@ async def compare(live: Invocation, node: Node, task: hooks.Task) -> None:
     is_other = {*digests}.isdisjoint(calls.inner[_RESULTS].get(node.key, digests))
     if is_other and is_binding(live, node):
         raise live.fail(FinalFailure(_CHANGED.format("/".join(node.path))))
-    if node.is_saved:
-        calls.inner[_RESULTS][node.key] = digests
-    else:
-        calls.note_inner(_RESULTS, {node.key: digests})
+    calls.note_inner(_RESULTS, {node.key: digests})
+    if not node.is_saved:
         await calls.flush()
 
 

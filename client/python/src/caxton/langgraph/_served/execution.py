@@ -324,7 +324,10 @@ class Execution:
         ) and not self._answers.release_a_node(saved):
             raise GraphInterrupt(saved)
         self._fork_path.check_step(node, task)
+        decisions.check_step(live, node, task)
         writes, renewed = await self._timeline.inherited(node, task)
+        for part in filter(None, (task.removed_part(*write) for write in writes)):
+            self.reject_removed(task.thread, part)
         if writes and not renewed:
             task.writes.extend(writes)
             return dict(writes).get(hooks.RETURN)

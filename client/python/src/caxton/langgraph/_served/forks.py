@@ -5,7 +5,6 @@ Keys follow the graph's steps, so an added or removed step changes all later one
 
 import json
 from collections import defaultdict
-from typing import Any
 
 from caxton._engine.divergence import ACTING_KINDS
 from caxton._engine.invocation import Invocation
@@ -20,20 +19,14 @@ _MOVED = (
 )
 
 
-def position(node: Node, task: hooks.Task) -> list[Any]:
-    """Tasks and error handlers have none, because they join a step later."""
-    if task.is_call or node.is_foreign or task.name.startswith("__"):
-        return []
-    return [node.turn.call if node.turn else "", node.step, task.name]
-
-
 class ForkPath:
     def __init__(self, live: Invocation) -> None:
         self._live = live
         reused = [each for each in live.history.entries.values() if each.reused]
         # The effects after the last reused node belong to nodes that must reach them again.
         self._unfinished = []
-        # For each call of a graph and each step, the checkpoint and the names of the reused nodes.
+        # For each call of a graph and each step, the checkpoint and the names of the reused nodes
+        # and their callers.
         self._steps: dict[str, dict[int, tuple[str, set[str]]]] = defaultdict(dict)
         self._has_effects = False
         for entry in sorted(reused, key=lambda each: each.outcome):
@@ -42,8 +35,8 @@ class ForkPath:
                 self._unfinished.append(entry)
             elif entry.key.startswith("node/") and entry.result:
                 self._unfinished.clear()
-                if at := (place := json.loads(entry.result)).get("at"):
-                    self._add(place["checkpoint_id"], *at)
+                for position in json.loads(entry.result).get("at", ()):
+                    self._add(*position)
         self._next_step = max(self._steps[""], default=0) + 1
 
     def _add(self, checkpoint: str, call: str, step: int, name: str) -> None:
@@ -54,9 +47,9 @@ class ForkPath:
         steps.setdefault(step, (checkpoint, set()))[1].add(name)
 
     def check_step(self, node: Node, task: hooks.Task) -> None:
-        at = position(node, task) if self._has_effects else []
+        at = node.position[1:] if self._has_effects and not node.is_foreign else []
         if at and (reused := self._steps[at[0]].get(at[1])):
-            if missing := reused[1] - {each.name for each in list(task.step_tasks.values())}:
+            if missing := reused[1] - task.step_names():
                 raise self._live.fail(FinalFailure(_MOVED.format(min(missing), task.name)))
             self._steps[at[0]].pop(at[1], None)
 

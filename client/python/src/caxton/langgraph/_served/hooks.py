@@ -48,8 +48,10 @@ class Task:
     input: Any
     writes: Any
     channels: dict[str, Any]
-    # All tasks of its step, by id.
-    step_tasks: dict[str, Any]
+    # Returns the names of all nodes of its step.
+    step_names: Callable[[], set[str]]
+    # Names the part of the graph to which a write leads, if that has been removed.
+    removed_part: Callable[[str, Any], str]
     thread: str
     namespace: str
     checkpoint_id: str
@@ -249,7 +251,7 @@ def _start_graph(
         thread = _thread(config)
         # Only a thread whose id may be random can be that of an earlier call with another id.
         timeless, _, idless = lasting_parts(thread)
-        name = [nodes, idless or timeless or thread, isinstance(input, Command | None)]
+        name = [idless or timeless or thread, isinstance(input, Command | None)]
         call = call._replace(name=name, input=[input, thread], thread=fingerprint(thread)[:16])
         loop._caxton_number = served.start_foreign_graph(call)
     plain(loop, input, config=config, **options)
@@ -361,7 +363,8 @@ async def _run(
             input=task.input,
             writes=task.writes,
             channels=loop.channels,
-            step_tasks=loop.tasks,
+            step_names=lambda: {each.name for each in list(loop.tasks.values())},
+            removed_part=partial(_removed_part, loop),
             thread=str(configurable.get("thread_id")),
             namespace=(
                 loop.checkpoint_config["configurable"]["checkpoint_ns"]

@@ -94,6 +94,10 @@ class Node:
         # No earlier call of that graph clearly matches this one, so its keys are new.
         self.is_unmatched = False
         self.turn: InnerTurn | None = None
+        # Its checkpoint, graph call, step and name. Tasks and error handlers join a step later.
+        self.position: list[Any] = []
+        # The checkpoints of inner graphs whose nodes have been compared with earlier ones.
+        self.checked_steps: set[str] = set()
         # By its number, the turn that each call of a foreign graph runs, and its first step.
         self._turns: dict[int, tuple[str, int]] = {}
         self.is_saved = True
@@ -215,6 +219,9 @@ class Node:
         node.is_saved &= task.is_saved and not foreign
         node.is_unmatched = foreign and not task.is_call and task.graphs_number is None
         node.turn = None if task.name == START else turn
+        if not task.is_call and not task.name.startswith("__"):
+            call, step = turn or ("", step)
+            node.position = [task.checkpoint_id[-8:], call, step, task.name]
         node._in_try = slot not in self._middleware_calls if slot else not self._is_in_middleware()
         node.namespace = task.id if task.is_call else task.namespace
         if isinstance(task.position[0], int):

@@ -6,7 +6,7 @@ from typing import Any
 
 from caxton._protocol import pb
 from caxton.errors import FinalFailure
-from caxton.langgraph._served import decisions, forks, hooks
+from caxton.langgraph._served import decisions, hooks
 from caxton.langgraph._served.checkpoints import Marks
 from caxton.langgraph._served.nodes import Node
 from caxton.langgraph._served.saved_writes import SavedWrites, Writes
@@ -50,8 +50,7 @@ class Timeline:
             place["task_id"] = task.id
             if callers := [each.key[:12] for each in node.lineage()[1:]]:
                 place["callers"] = callers
-            if at := forks.position(node, task):
-                place["at"] = at
+            place["at"] = [each.position for each in node.lineage() if each.position]
             # Such a node records its calls, so it can run again.
             if node.round().keys and not (node.has_unrecorded_call or node.tool_count):
                 place["replayable"] = True

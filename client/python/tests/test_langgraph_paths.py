@@ -1,4 +1,4 @@
-"""A fork fails if, and only if, its graph leaves the path of the effects that it reuses."""
+"""A fork or a restarted graph fails if, and only if, it leaves the path of its effects."""
 
 import asyncio
 from contextlib import nullcontext
@@ -82,3 +82,51 @@ def test_a_fork_ignores_the_route_of_a_failed_round(app):
         (run := served.submit_sync({})).result_sync(30)
         run.fork_sync(keys(run, "report.")[0]).result_sync(30)
     assert pay.calls == ["card"]
+
+
+def sequence(*nodes, **options):
+    return StateGraph(Session).add_sequence(nodes).add_edge(START, nodes[0][0]).compile(**options)
+
+
+def idle(name):
+    return name, lambda state: None
+
+
+@pytest.mark.parametrize("change", ["outer", "next"])
+def test_a_fork_fails_if_its_caller_has_moved_or_its_next_node_is_gone(app, change):
+    pay = Provider()
+    shop = "shop", sequence(payer(pay, "card"), idle("report"))
+    served = serve_graph(app, sequence(shop), name="g")
+    with app.worker():
+        (run := served.submit_sync({})).result_sync(30)
+    shorter = "shop", sequence(payer(pay, "card"), idle("mail"))
+    nodes = [idle("audit"), shop] if change == "outer" else [shorter]
+    serve_graph(new := App(app.client), sequence(*nodes), name="g")
+    problem = "could repeat" if change == "outer" else "no longer has the node 'report'"
+    with new.worker(), pytest.raises(RunFailed, match=problem):
+        run.fork_sync(keys(run, "report.")[0]).result_sync(30)
+    assert pay.calls == ["card"]
+
+
+@pytest.mark.parametrize("way", ["own", "unsaved"])
+def test_a_restarted_graph_with_an_added_step_waits_for_its_old_code(app, way):
+    pay = Provider("mail")
+
+    def deploy(*added):
+        async def node(state):
+            graph = sequence(*added, payer(pay, "card"), checkpointer=way != "unsaved" and None)
+            await graph.ainvoke({}, {"configurable": {"thread_id": "t"}} if way == "own" else None)
+            await pay("mail")
+
+        return (new := App(app.client)), serve_graph(new, around(node), name="g")
+
+    old, served = deploy()
+    with old.worker(), pytest.raises(RunFailed, match="ConnectionRefusedError"):
+        (run := served.submit_sync({})).result_sync(30)
+    run.resume_sync()
+    with deploy(idle("audit"))[0].worker(), pytest.raises(RunFailed, match="in place of 'card'"):
+        run.result_sync(30)
+    run.resume_sync()
+    with deploy()[0].worker():
+        run.result_sync(30)
+    assert pay.calls == ["card", "mail"]
