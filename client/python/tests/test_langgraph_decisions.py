@@ -300,6 +300,24 @@ def test_a_node_with_an_unsaved_value_runs_again(app):
     assert replayed(app, Session, lambda state: {"client": client}, dict) == {"client": client}
 
 
+def test_a_send_keeps_its_unsaved_value(app):
+    pay = Provider("b")
+
+    async def charge(state):
+        for name in "ab":
+            await current_run().effect(name, state["client"].send, name)
+
+    graph = StateGraph(Session).add_node("connect", lambda state: {"client": pay}).add_node(charge)
+    graph.add_conditional_edges("connect", lambda state: Send("charge", state))
+
+    async def node(state):
+        await graph.compile().ainvoke({})
+
+    graph.add_edge(START, "connect")
+    retried(app, node)
+    assert pay.calls == ["a", "b"]
+
+
 def test_a_recorded_time_is_no_change_when_it_has_aged(app, monkeypatch):
     created, ages = int(time.time()) + 3, [0, 60]
 

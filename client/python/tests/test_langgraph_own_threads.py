@@ -252,3 +252,15 @@ def test_an_unmatched_call_fails_the_run_only_before_an_operation(app, pays):
     with pytest.raises(RunFailed, match="a node made other calls") if pays else nullcontext():
         approved(app, node)
     assert (pay.calls, passes) == (["a", "b"] * pays, [])
+
+
+def test_a_node_may_choose_another_graph_when_it_runs_again(app):
+    pay = Provider()
+    graphs = [parallel(buy=charging(pay)).compile(), parallel(search=lambda state: None).compile()]
+
+    async def node(state):
+        await graphs.pop().ainvoke({"items": ["a"]}, thread(str(uuid4())))
+        interrupt("Done?")
+
+    approved(app, node)
+    assert pay.calls == ["a"]

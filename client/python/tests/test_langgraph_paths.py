@@ -4,7 +4,7 @@ import asyncio
 from contextlib import nullcontext
 
 import pytest
-from langgraph.graph import START, StateGraph
+from langgraph.graph import END, START, StateGraph
 from test_langgraph_decisions import Session, payer
 from test_langgraph_retries import RETRY, Provider
 
@@ -130,3 +130,21 @@ def test_a_restarted_graph_with_an_added_step_waits_for_its_old_code(app, way):
     with deploy()[0].worker():
         run.result_sync(30)
     assert pay.calls == ["card", "mail"]
+
+
+def test_the_next_attempt_of_a_fork_can_visit_a_reused_node_again(app):
+    pay, failures = Provider(), []
+
+    def gate(state):
+        if failures:
+            raise failures.pop()
+        return {"created": state["created"] + 1}
+
+    graph = StateGraph(Session).add_sequence([payer(pay, "card"), gate]).add_edge(START, "card")
+    graph.add_conditional_edges("gate", lambda state: "card" if state["created"] < 2 else END)
+    served = serve_graph(app, graph.compile(), name="g")
+    with app.worker():
+        (run := served.submit_sync({"created": 0})).result_sync(30)
+        failures.append(ConnectionError())
+        run.fork_sync(keys(run, "card.")[0]).result_sync(30)
+    assert (pay.calls, failures) == (["card"] * 3, [])

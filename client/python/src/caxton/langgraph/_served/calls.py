@@ -173,7 +173,9 @@ class Calls:
         if self._lent[name].get(input, caller) != caller:
             raise FinalFailure(REORDERED)
         free = [s for s in free if not self._lost_its_cause("fallback", s)]
-        free = [s for s in free if s.thread not in self.inspected]
+        if call.thread:
+            free = [s for s in free if s.thread not in self.inspected]
+            free = [s for s in free if self._shares_a_node(s, nodes)]
         own = self._twins.earlier(call, free)
         if own and name in self._unchanged and not self._lent[name] and is_worker():
             # A pool's inputs have proved to be constant, so a new one is that of a new item.

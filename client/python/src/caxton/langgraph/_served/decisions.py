@@ -25,7 +25,7 @@ from caxton.langgraph._served.nodes import Node
 _RESULTS, _FAILURES, _STEPS = "results", "failures", "steps"
 _MOVED = (
     "an inner graph ran again and has reached node '{}' in place of '{}', so it could repeat an "
-    "effect. Restore the graph's earlier code, and resume the run"
+    "effect. Give the graph its earlier code and input, and resume the run"
 )
 _CHANGED = (
     "node '{}' ran again and returned another result than the one that led to its graph's effects, "

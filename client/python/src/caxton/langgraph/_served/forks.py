@@ -9,13 +9,15 @@ from collections import defaultdict
 from caxton._engine.divergence import ACTING_KINDS
 from caxton._engine.invocation import Invocation
 from caxton._engine.scope import Operation
+from caxton._protocol import Message, pb
 from caxton.errors import FinalFailure
 from caxton.langgraph._served import hooks
+from caxton.langgraph._served.identity import fingerprint
 from caxton.langgraph._served.nodes import Node
 
 _MOVED = (
     "this fork reuses '{}', but its graph takes another path at node '{}', so it could repeat a "
-    "reused effect. Fork on the original's code, or from an earlier entry"
+    "reused effect. Fork from an earlier entry, or on the original's code if that has changed"
 )
 
 
@@ -24,7 +26,7 @@ class ForkPath:
         self._live = live
         reused = [each for each in live.history.entries.values() if each.reused]
         # The effects after the last reused node belong to nodes that must reach them again.
-        self._unfinished = []
+        self._unfinished: dict[str, Message] = {}
         # For each call of a graph and each step, the checkpoint and the names of the reused nodes
         # and their callers.
         self._steps: dict[str, dict[int, tuple[str, set[str]]]] = defaultdict(dict)
@@ -32,7 +34,8 @@ class ForkPath:
         for entry in sorted(reused, key=lambda each: each.outcome):
             if entry.kind in ACTING_KINDS and not entry.failure:
                 self._has_effects = True
-                self._unfinished.append(entry)
+                if self._reached(entry.key) not in live.history.entries:
+                    self._unfinished[entry.key] = entry
             elif entry.key.startswith("node/") and entry.result:
                 self._unfinished.clear()
                 for position in json.loads(entry.result).get("at", ()):
@@ -54,11 +57,18 @@ class ForkPath:
             self._steps[at[0]].pop(at[1], None)
 
     def check_effect(self, node: Node, operation: Operation) -> None:
-        history = self._live.history
-        for entry in () if operation.key in history.entries else self._unfinished:
+        live, key = self._live, operation.key
+        if self._unfinished.pop(key, None):
+            # A later attempt skips the node if that has finished.
+            item = pb.RunItem(key=self._reached(key), step={"value": True})
+            live.scheduler.exchange.queue(item)
+        for entry in () if key in live.history.entries else self._unfinished.values():
             is_alike = entry.origin.arguments_digest == operation.origin.arguments_digest
-            if is_alike and entry.key not in history.reached and self._has_moved(node, entry.key):
+            if is_alike and self._has_moved(node, entry.key):
                 raise FinalFailure(_MOVED.format(entry.key, "/".join(node.path)))
+
+    def _reached(self, key: str) -> str:
+        return f"fork/reached/{fingerprint(self._live.history.run_id, key)[:12]}"
 
     def _has_moved(self, node: Node, key: str) -> bool:
         """Otherwise a parallel node may still reach that key."""

@@ -78,6 +78,14 @@ class Task:
     def is_untracked(self, channel: str) -> bool:
         return isinstance(self.channels.get(channel), UntrackedValue)
 
+    def unsaved_writes(self) -> list[str]:
+        """Returns the channels whose values a checkpoint omits, wholly or in part."""
+        sent = [each.arg for name, each in self.writes if name == _SENDS]
+        omits = any(isinstance(arg, dict) and any(map(self.is_untracked, arg)) for arg in sent)
+        return (
+            sorted({name for name, _ in self.writes if self.is_untracked(name)}) + [_SENDS] * omits
+        )
+
     def place(self) -> dict[str, str]:
         return {
             "thread_id": self.thread,

@@ -54,7 +54,7 @@ class Timeline:
             # Such a node records its calls, so it can run again.
             if node.round().keys and not (node.has_unrecorded_call or node.tool_count):
                 place["replayable"] = True
-            if untracked := sorted({name for name, _ in task.writes if task.is_untracked(name)}):
+            if untracked := task.unsaved_writes():
                 place["untracked"] = untracked
             self.places[key] = place
             if earlier:
@@ -91,9 +91,10 @@ class Timeline:
             if place["task_id"] == task.id or not decisions.is_binding(self._live, node):
                 return [], set()
             writes, doubtful = await self._saved.read(place, task)
-            # Messages contain decisions, so they must not be mixed with the old routing.
-            is_usable = all(map(task.replaces, doubtful))
-            return writes if is_usable else [], doubtful.union(place.get("untracked", ()))
+            doubtful.update(place.get("untracked", ()))
+            # Messages and Sends contain decisions, so they must not be mixed with old ones.
+            is_usable = all(task.replaces(each) or task.is_untracked(each) for each in doubtful)
+            return writes if is_usable else [], doubtful
         writes, _ = await self._saved.read(place, task)
         if not writes:
             problem = f"thread '{place['thread_id']}' no longer has the result of '{_key(node)}'"
