@@ -3,9 +3,11 @@
 import asyncio
 import runpy
 import time
+from contextlib import nullcontext
 
 import pytest
 from langchain_core.messages import AIMessage
+from langchain_core.tools import StructuredTool
 from langgraph.func import entrypoint, task
 from langgraph.graph import MessagesState, StateGraph
 from langgraph.prebuilt import ToolNode
@@ -79,6 +81,45 @@ def test_a_subgraph_does_not_take_the_checkpoint_of_another(app, added):
     with pytest.raises(RunFailed, match="made other calls"):
         deploy(app, order(not added), order(added))
     assert paid == ["charge" if added else "risk"]
+
+
+@pytest.mark.parametrize("difference", ["name", "tools"])
+def test_an_agent_does_not_take_the_checkpoint_of_another(app, difference):
+    paid = []
+
+    def agent(role):
+        async def work(state):
+            await current_run().effect("pay", lambda _: paid.append(role))
+
+        tool = StructuredTool.from_function(lambda: None, name=role, description=role)
+        graph = parallel(work=work).add_node("tools", ToolNode([tool] * (difference == "tools")))
+        return graph.compile(name=role if difference == "name" else None)
+
+    def order(*roles):
+        async def node(state):
+            for role in roles:
+                await agent(role).ainvoke(START)
+            interrupt("Ship?")
+
+        return {"order": node}
+
+    with pytest.raises(RunFailed, match="made other calls"):
+        deploy(app, order("buy"), order("check", "buy"))
+    assert paid == ["buy"]
+
+
+@pytest.mark.parametrize("is_mixed", [False, True])
+def test_parallel_nodes_do_not_finish_on_different_edges(app, is_mixed):
+    def graph(*chain):
+        def tool(item):
+            return {"items": [item == "ask" and interrupt("Buy?")]}
+
+        builder = StateGraph(State).add_sequence([tool, *((n, lambda _: None) for n in chain)])
+        items = ["pay", "ask"] if is_mixed else ["ask"]
+        return builder.set_conditional_entry_point(lambda _: [Send("tool", i) for i in items])
+
+    with pytest.raises(RunFailed, match="no longer has that edge") if is_mixed else nullcontext():
+        assert move(app, graph("model").compile(), graph("audit", "model").compile())["items"]
 
 
 def test_a_call_that_takes_the_place_of_another_fails_the_run(app):

@@ -324,6 +324,7 @@ class Execution:
         ) and not self._answers.release_a_node(saved):
             raise GraphInterrupt(saved)
         self._fork_path.check_step(node, task)
+        self._timeline.check_edges(task)
         decisions.check_step(live, node, task)
         writes, renewed = await self._timeline.inherited(node, task)
         for part in filter(None, (task.removed_part(*write) for write in writes)):

@@ -28,6 +28,7 @@ from langgraph.types import Command, interrupt
 from caxton._engine.places import pass_on_variables, place
 from caxton._log import log
 from caxton._runtime import blocking
+from caxton.langgraph._served import shapes
 from caxton.langgraph._served.identity import fingerprint, lasting_parts
 
 INTERRUPT, RETURN, ERROR = "__interrupt__", "__return__", "__error__"
@@ -50,6 +51,7 @@ class Task:
     channels: dict[str, Any]
     # Returns the names of all nodes of its step.
     step_names: Callable[[], set[str]]
+    successors: dict[str, set[str]]
     # Names the part of the graph to which a write leads, if that has been removed.
     removed_part: Callable[[str, Any], str]
     thread: str
@@ -77,6 +79,11 @@ class Task:
 
     def is_untracked(self, channel: str) -> bool:
         return isinstance(self.channels.get(channel), UntrackedValue)
+
+    def followed_edges(self) -> list[str]:
+        """Returns the declared successors to which its writes lead."""
+        targets = {_target(*write) for write in self.writes}
+        return sorted(targets.intersection(self.successors.get(self.name, ())))
 
     def unsaved_writes(self) -> list[str]:
         """Returns the channels whose values a checkpoint omits, wholly or in part."""
@@ -248,7 +255,8 @@ def _start_graph(
     served: Host, plain: Any, loop: Any, input: Any, *, config: Any, **options: Any
 ) -> None:
     context = getattr(config["configurable"].get(_RUNTIME), "context", None)
-    nodes = sorted(options["nodes"])
+    graph = options["migrate_checkpoint"].__self__
+    nodes, loop._caxton_successors = shapes.parts(graph), shapes.successors(graph)
     captured = tuple(options["nodes"].values()), context, *_settings(config)
     call = Call("graph", None, [nodes, input], _caller(), captured, context, nodes)
     if scratchpad := config["configurable"].get(_SCRATCHPAD):
@@ -261,6 +269,8 @@ def _start_graph(
         timeless, _, idless = lasting_parts(thread)
         name = [idless or timeless or thread, isinstance(input, Command | None)]
         call = call._replace(name=name, input=[input, thread], thread=fingerprint(thread)[:16])
+        # It takes no checkpoint, and a renamed agent must keep its keys.
+        call = call._replace(nodes=sorted(graph.nodes))
         loop._caxton_number = served.start_foreign_graph(call)
     plain(loop, input, config=config, **options)
     loop._caxton_round = served.round()
@@ -307,11 +317,14 @@ def _removed_part(loop: Any, channel: str, value: Any) -> str:
         # A deferred join also stores whether it has finished.
         arrived = value[0] if isinstance(value, tuple | list) else value
         return f"join '{channel.removeprefix(_JOIN)}'" if arrived else ""
-    if channel == _SENDS:
-        node = str(getattr(value, "node", ""))
-    else:
-        node = channel.removeprefix(_TRIGGER) if channel.startswith(_TRIGGER) else ""
+    node = _target(channel, value)
     return f"node '{node}'" if node and node not in loop.nodes else ""
+
+
+def _target(channel: str, value: Any) -> str:
+    if channel == _SENDS:
+        return str(getattr(value, "node", ""))
+    return channel.removeprefix(_TRIGGER) if channel.startswith(_TRIGGER) else ""
 
 
 def _forward(value: Any, *, response_schema: Any, _hook: Any) -> Any:
@@ -372,6 +385,7 @@ async def _run(
             writes=task.writes,
             channels=loop.channels,
             step_names=lambda: {each.name for each in list(loop.tasks.values())},
+            successors=loop._caxton_successors,
             removed_part=partial(_removed_part, loop),
             thread=str(configurable.get("thread_id")),
             namespace=(

@@ -2,7 +2,10 @@
 
 import json
 import re
+from collections import defaultdict
 from typing import Any
+
+from langgraph.constants import END
 
 from caxton._protocol import pb
 from caxton.errors import FinalFailure
@@ -14,6 +17,11 @@ from caxton.langgraph._served.saved_writes import SavedWrites, Writes
 # Leaves most of the 10,000 entries of a history to the graph's own operations.
 _ENTRIES_MAX = 2000
 _AGAIN, _GAPS = ":again-", "later-nodes-omitted"
+_REROUTED = (
+    "node '{}' has finished and leads to '{}', but the graph no longer has that edge. With the "
+    "unfinished node '{}', both the old and the new successor would run. Restore the edge, and "
+    "resume the run"
+)
 
 
 class Timeline:
@@ -32,6 +40,10 @@ class Timeline:
             if place["thread_id"] != marks.thread
             for caller in place.get("callers", ())
         }
+        # By checkpoint, the edges that finished nodes have followed.
+        self._edges: dict[str, set[tuple[str, str]]] = defaultdict(set)
+        for place in self.places.values():
+            self._edges[place["checkpoint_id"]].update(map(tuple, place.get("edges", ())))
         self.has_gaps = _GAPS in self._live.history.entries
         if self.has_gaps and self._live.history.entries[_GAPS].reused:
             raise FinalFailure(
@@ -51,6 +63,8 @@ class Timeline:
             if callers := [each.key[:12] for each in node.lineage()[1:]]:
                 place["callers"] = callers
             place["at"] = [each.position for each in node.lineage() if each.position]
+            if targets := task.followed_edges():
+                place["edges"] = [(task.name, target) for target in targets]
             # Such a node records its calls, so it can run again.
             if node.round().keys and not (node.has_unrecorded_call or node.tool_count):
                 place["replayable"] = True
@@ -70,6 +84,14 @@ class Timeline:
             live.scheduler.advance()
         if written:
             await written.wait_or(live.scheduler.closed)
+
+    def check_edges(self, task: hooks.Task) -> None:
+        """Parallel nodes that lead to one successor must not finish on different versions."""
+        own = task.successors.get(task.name, set())
+        for source, target in sorted(self._edges.get(task.checkpoint_id, ())):
+            present = task.successors.get(source, set())
+            if target not in present and (own & present) - {END}:
+                raise self._live.fail(FinalFailure(_REROUTED.format(source, target, task.name)))
 
     def visit(self, node: Node) -> str:
         """Is not empty if the node has finished before, which has used up its approvals."""
