@@ -103,9 +103,27 @@ def test_an_agent_does_not_take_the_checkpoint_of_another(app, difference):
 
         return {"order": node}
 
-    with pytest.raises(RunFailed, match="made other calls"):
+    with pytest.raises(RunFailed, match=r"invoked graph .*check.* in place of graph .*buy"):
         deploy(app, order("buy"), order("check", "buy"))
     assert paid == ["buy"]
+
+
+@pytest.mark.parametrize("old", [None, "buyer-0a1b2c3d"])
+def test_a_subgraph_may_be_given_a_name_or_another_id(app, old):
+    paid = []
+
+    async def work(state):
+        await current_run().effect("pay", lambda _: paid.append("card"))
+
+    def order(name):
+        async def node(state):
+            await parallel(work=work).compile(name=name).ainvoke(START)
+            interrupt("Ship?")
+
+        return {"order": node}
+
+    deploy(app, order(old), order("buyer-4e5f6a7b"))
+    assert paid == ["card"]
 
 
 @pytest.mark.parametrize("is_mixed", [False, True])

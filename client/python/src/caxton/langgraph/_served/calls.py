@@ -32,7 +32,7 @@ NEW_ID = (
     "repeat a call or take the result of another. Call the model in its own node or in a @task"
 )
 _INNER = "inner/"
-_PLACES = ("call/", "variables/", _INNER)
+_PLACES = ("call/", "variables/", "traits/", _INNER)
 
 
 def places_in(notes: Notes) -> Notes:
@@ -229,6 +229,10 @@ class Calls:
         """Otherwise it belongs to another subgraph, whose checkpoint this one must not take."""
         recorded = self.notes.get(f"nodes/{slot.name}/{slot.place}")
         return not recorded or not nodes.isdisjoint(recorded)
+
+    def continues(self, slot: Slot) -> bool:
+        """Whether the call keeps the number under which LangGraph has saved its progress."""
+        return self._round == 1 and slot not in self._retried
 
     def retry(self, slots: list[Slot]) -> None:
         """The tool that made these calls has failed, and a middleware may run it again."""

@@ -18,11 +18,17 @@ from caxton._engine.scope import Operation
 from caxton._log import describe
 from caxton._protocol import pb
 from caxton.errors import FinalFailure, OperationFailed
-from caxton.langgraph._served import hooks
+from caxton.langgraph._served import hooks, shapes
 from caxton.langgraph._served.identity import fingerprint, lasting_parts
 from caxton.langgraph._served.nodes import Node
+from caxton.langgraph._served.slots import Slot
 
 _RESULTS, _FAILURES, _STEPS = "results", "failures", "steps"
+_ANOTHER = (
+    "a node ran again and invoked graph '{}' with the tools {} in place of graph '{}' with the "
+    "tools {}. Keep each graph's name and one of its tools, and put an added or removed call "
+    "behind run.version"
+)
 _MOVED = (
     "an inner graph ran again and has reached node '{}' in place of '{}', so it could repeat an "
     "effect. Give the graph its earlier code and input, and resume the run"
@@ -60,6 +66,17 @@ def _has_acted(live: Invocation, key: str) -> bool:
     entry = live.history.entries.get(key)
     acts = entry and entry.kind in ACTING_KINDS and entry.state != pb.EFFECT_STATE_FAILED
     return bool(acts) or key in live.scheduler.operations or live.history.has_acted_in(key)
+
+
+def check_graph(live: Invocation, caller: Node, slot: Slot, traits: list[Any]) -> None:
+    """Another agent must take neither the checkpoint of a call nor the keys that it has used."""
+    calls, key = caller.owner.calls, f"traits/{slot.name}/{slot.place}"
+    if (recorded := calls.notes.get(key)) and shapes.is_another(traits, recorded):
+        continues = not slot.thread and calls.continues(slot)
+        if continues or caller.outermost_calls().inner[caller.call_key(slot)]:
+            raise live.fail(FinalFailure(_ANOTHER.format(*traits, *recorded)))
+    if recorded != traits:
+        calls.note(key, traits)
 
 
 def check_step(live: Invocation, node: Node, task: hooks.Task) -> None:

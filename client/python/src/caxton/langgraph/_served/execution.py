@@ -204,6 +204,8 @@ class Execution:
         self._end_left_over()
         node, within = current_node.get(), self._live.scope().owner
         slot = node.claim(call, within.key if within else "")
+        if call.traits:
+            decisions.check_graph(self._live, node, slot, call.traits)
         # A finished step or tool is skipped with its calls, so a marker must not count those.
         maker = "" if within else node.key
         key = f"by/call/{slot.name}/{slot.place}"

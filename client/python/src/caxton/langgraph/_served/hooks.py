@@ -112,6 +112,7 @@ class Call(NamedTuple):
     captured: tuple[Any, ...]
     context: Any = None
     nodes: Sequence[str] = ()
+    traits: list[Any] | None = None
     thread: str = ""
 
 
@@ -256,9 +257,10 @@ def _start_graph(
 ) -> None:
     context = getattr(config["configurable"].get(_RUNTIME), "context", None)
     graph = options["migrate_checkpoint"].__self__
-    nodes, loop._caxton_successors = shapes.parts(graph), shapes.successors(graph)
+    nodes, traits = sorted(graph.nodes), shapes.traits(graph)
+    loop._caxton_successors = shapes.successors(graph)
     captured = tuple(options["nodes"].values()), context, *_settings(config)
-    call = Call("graph", None, [nodes, input], _caller(), captured, context, nodes)
+    call = Call("graph", None, [nodes, traits, input], _caller(), captured, context, nodes, traits)
     if scratchpad := config["configurable"].get(_SCRATCHPAD):
         number = loop._caxton_number = served.start_subgraph(call)
         changes = {_SCRATCHPAD: replace(scratchpad, subgraph_counter=lambda: number)}
@@ -268,9 +270,9 @@ def _start_graph(
         # Only a thread whose id may be random can be that of an earlier call with another id.
         timeless, _, idless = lasting_parts(thread)
         name = [idless or timeless or thread, isinstance(input, Command | None)]
-        call = call._replace(name=name, input=[input, thread], thread=fingerprint(thread)[:16])
-        # It takes no checkpoint, and a renamed agent must keep its keys.
-        call = call._replace(nodes=sorted(graph.nodes))
+        call = call._replace(
+            name=name, input=[traits, input, thread], thread=fingerprint(thread)[:16]
+        )
         loop._caxton_number = served.start_foreign_graph(call)
     plain(loop, input, config=config, **options)
     loop._caxton_round = served.round()

@@ -82,6 +82,10 @@ def outline(value: Any, depth: int = 3) -> str:
     return fingerprint(sorted(parts))[:16]
 
 
+def without_ids(text: str) -> str:
+    return _ID.sub("*", text)
+
+
 def without_now(text: str) -> str:
     """Replaces the timestamps that say what time it is now."""
 

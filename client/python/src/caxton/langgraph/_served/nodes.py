@@ -210,7 +210,7 @@ class Node:
         elif self.parent:
             slot = self.owner.calls.slots["graph", subgraph_number(task.namespace)]
             place = [slot.position(), place]
-            turn = InnerTurn(fingerprint(self.key, slot.name, slot.place)[:16], step)
+            turn = InnerTurn(self.call_key(slot), step)
         rounds = task.graphs_round
         if task.is_call:
             rounds = self._task_rounds.get(task.position[0], self.round().rounds)
@@ -234,11 +234,14 @@ class Node:
         if number is None or not (slot := self.owner.calls.slots.get(("graph", number))):
             return None
         calls, key = self.outermost_calls(), f"turn/{task.checkpoint_id}"
-        new = fingerprint(self.key, slot.name, slot.place)[:16], task.step
+        new = self.call_key(slot), task.step
         call, first_step = turn = self._turns.setdefault(number, calls.notes.get(key, new))
         if task.is_saved and key not in calls.notes:
             calls.note(key, turn)
         return InnerTurn(call, task.step - first_step)
+
+    def call_key(self, slot: Slot) -> str:
+        return fingerprint(self.key, slot.name, slot.place)[:16]
 
     def outermost_calls(self) -> Calls:
         """These are saved, and outlive every retry inside their node."""

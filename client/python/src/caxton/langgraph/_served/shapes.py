@@ -3,12 +3,20 @@
 from collections import defaultdict
 from typing import Any
 
+from caxton.langgraph._served.identity import without_ids
 
-def parts(graph: Any) -> list[str]:
-    """Two versions of a graph share one of these. Agents differ in their tools, not their nodes."""
+
+def traits(graph: Any) -> list[Any]:
+    """Returns its name and tools, because all agents have the same nodes."""
     nodes = graph.nodes.values()
     tools = {name for node in nodes for name in getattr(node.bound, "tools_by_name", ())}
-    return sorted(f"{graph.name}/{name}" for name in tools or graph.nodes if name != "__start__")
+    return ["" if graph.name == "LangGraph" else without_ids(graph.name), sorted(tools)]
+
+
+def is_another(own: list[Any], recorded: list[Any]) -> bool:
+    (name, tools), (old_name, old_tools) = own, recorded
+    is_renamed = bool(name and old_name) and name != old_name
+    return is_renamed or (bool(tools or old_tools) and {*tools}.isdisjoint(old_tools))
 
 
 def successors(graph: Any) -> dict[str, set[str]]:

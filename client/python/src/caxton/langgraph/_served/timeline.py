@@ -88,9 +88,10 @@ class Timeline:
     def check_edges(self, task: hooks.Task) -> None:
         """Parallel nodes that lead to one successor must not finish on different versions."""
         own = task.successors.get(task.name, set())
-        for source, target in sorted(self._edges.get(task.checkpoint_id, ())):
+        for source, target in sorted(followed := self._edges.get(task.checkpoint_id, set())):
             present = task.successors.get(source, set())
-            if target not in present and (own & present) - {END}:
+            shared = (own & present) - {END}
+            if target not in present and any((source, each) not in followed for each in shared):
                 raise self._live.fail(FinalFailure(_REROUTED.format(source, target, task.name)))
 
     def visit(self, node: Node) -> str:
