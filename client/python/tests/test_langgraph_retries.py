@@ -357,6 +357,68 @@ def test_a_retry_keeps_the_fallback_of_a_tool_that_has_returned(app):
     assert pay.calls == ["wallet", "mail"]
 
 
+@pytest.mark.parametrize("pays", [False, True])
+@pytest.mark.parametrize("middleware", [False, pytest.param(True, marks=pytest.mark.long)])
+@pytest.mark.parametrize("way", ["task", "subgraph", "own"])
+def test_a_retry_keeps_the_exception_of_a_call_whose_fallback_has_paid(app, way, middleware, pays):
+    pay, failures = Provider("mail", "mail"), [ValueError()]
+
+    async def primary(state=None):
+        if failures:
+            raise failures.pop()
+        await pay("card")
+
+    async def backup():
+        if pays:
+            await pay("wallet")
+
+    def unit():
+        if way != "own":
+            return as_unit(way, primary)
+        return parallel(n=primary).compile().ainvoke({}, {"configurable": {"thread_id": "own"}})
+
+    async def order():
+        try:
+            await unit()
+        except ValueError:
+            await as_unit("subgraph", backup)
+        await pay("mail")
+
+    async def node(state):
+        retry = ToolRetryMiddleware(max_retries=4, initial_delay=0.05, on_failure="error")
+        await (as_tool(order, awrap_tool_call=retry.awrap_tool_call) if middleware else order())
+
+    retried(app, node, None if middleware else RETRY)
+    assert pay.calls == ["wallet" if pays else "card", "mail"]
+
+
+def test_a_middlewares_retry_matches_changed_inputs_that_arrive_in_another_order(app):
+    pay, receipts, rounds = Provider("mail"), [], []
+
+    async def charge(state):
+        item = state["items"][-1].split()[0]
+        receipts.append([item, await current_run().effect("pay", lambda _: item)])
+
+    async def buy(item, first, done):
+        if item != first:
+            await done.wait()
+        await parallel(n=charge).compile().ainvoke({"items": [f"{item} try {len(rounds)}"]})
+        done.set()
+
+    async def order():
+        rounds.append(first := "ab"[len(rounds)])
+        done = asyncio.Event()
+        await asyncio.gather(*(buy(item, first, done) for item in "ab"))
+        await pay("mail")
+
+    async def node(state):
+        retry = ToolRetryMiddleware(max_retries=1, initial_delay=0.05, on_failure="error")
+        await as_tool(order, awrap_tool_call=retry.awrap_tool_call)
+
+    retried(app, node, None)
+    assert receipts == [[item, item] for item in "abba"]
+
+
 def test_a_fallback_counts_for_the_failure_of_each_round(app):
     pay = Provider("auth", "wallet", "card", "card", "mail", "mail")
 

@@ -71,7 +71,7 @@ class Calls:
         self._retried: set[Slot] = set()
         self._save, self._batches, self._lock = save, max(saved, default=0), threading.RLock()
         self._unsaved: Notes = {}
-        self._round = 0
+        self._round, self._twins = 0, Twins([])
         self._saving: Job[None] | None = None
 
     def note(self, key: str, value: Any) -> None:
@@ -240,6 +240,8 @@ class Calls:
             self._retried.update(slots)
             for slot in slots:
                 self._free[slot.name].append(slot)
+            if slots:
+                self._twins = self._twins.including(self._recorded())
 
     def failed(self, kind: str, number: int, error: BaseException) -> None:
         self._errors.setdefault(f"failure/{kind}/{number}", error)
@@ -250,6 +252,9 @@ class Calls:
             # A failed step or effect is already in the history.
             if not isinstance(error, OperationFailed) and not self.notes.get(key):
                 self.note(key, [describe(error), _failures.record(error)])
+
+    def keep_failure(self, kind: str, number: int, error: Exception) -> None:
+        self.note(f"failure/{kind}/{number}", [describe(error), _failures.record(error)])
 
     def release_failures(self, fatal: BaseException) -> None:
         """Lets the next attempt retry the call whose failure has ended the node, and later ones."""
@@ -272,8 +277,7 @@ class Calls:
         self._reached: Counter[tuple[str, int, int]] = Counter()
         self._next: Counter[str] = Counter()
         self._free: dict[str, list[Slot]] = defaultdict(list)
-        recorded = sorted(Slot(*v) for key, v in self.notes.items() if key.startswith("call/"))
-        self._twins = Twins(recorded)
+        self._twins = Twins(recorded := self._recorded())
         saved: dict[tuple[str, ...], dict[int, Digests]] = defaultdict(dict)
         for slot in recorded:
             self._add(slot)
@@ -281,6 +285,9 @@ class Calls:
             if variables := self.notes.get(f"variables/{slot.name}/{slot.place}"):
                 saved[slot.descriptions()[0]][slot.place] = variables
         self._items = defaultdict(lambda: Items({}), {k: Items(v) for k, v in saved.items()})
+
+    def _recorded(self) -> list[Slot]:
+        return sorted(Slot(*v) for key, v in self.notes.items() if key.startswith("call/"))
 
     def _add(self, slot: Slot) -> None:
         self.slots[slot.kind, slot.number] = slot

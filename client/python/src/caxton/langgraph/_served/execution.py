@@ -5,7 +5,7 @@ import sys
 import time
 from collections.abc import Awaitable, Callable, Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import ExitStack, contextmanager, suppress
+from contextlib import ExitStack, contextmanager
 from functools import partial
 from typing import Any
 
@@ -31,7 +31,7 @@ from caxton.langgraph._served.forks import ForkPath
 from caxton.langgraph._served.identity import fingerprint
 from caxton.langgraph._served.nodes import Node, calling_node, current_node, node_context
 from caxton.langgraph._served.restarts import Restarts
-from caxton.langgraph._served.retries import keep_handled_failure, preceding_failure
+from caxton.langgraph._served.retries import FailedCalls, keep_handled_failure, preceding_failure
 from caxton.langgraph._served.sibling_failures import SiblingFailures
 from caxton.langgraph._served.slots import Slot
 from caxton.langgraph._served.streaming import Streams
@@ -66,7 +66,7 @@ class Execution:
         self._marks, self._answers, self._timeline = marks, answers, timeline
         self._streams, self._restarts = streams, restarts
         self._live, self._root = marks.run._live, Node()
-        self._fork_path = ForkPath(self._live)
+        self._fork_path, self._failed_calls = ForkPath(self._live), FailedCalls(self._live)
         self._failures = SiblingFailures(self._live, self._root)
         self._timeouts = self._live.node_timeouts or NodeTimeouts(self._live.scheduler)
         self._live.node_timeouts = self._timeouts
@@ -175,9 +175,14 @@ class Execution:
 
     def start_foreign_graph(self, call: hooks.Call) -> int | None:
         """It takes no saved progress, so a doubtful match matters only to its operations."""
-        with suppress(FinalFailure):
-            return self._match(call).number if current_node.get().parent else None
-        return None
+        if not (node := current_node.get()).parent:
+            return None
+        try:
+            number = self._match(call).number
+        except FinalFailure:
+            return None
+        node.owner.calls.raise_kept_failure("graph", number)
+        return number
 
     def inspect(self, thread: str) -> None:
         if (node := current_node.get()).parent:
@@ -206,6 +211,8 @@ class Execution:
         slot = node.claim(call, within.key if within else "")
         if call.traits:
             decisions.check_graph(self._live, node, slot, call.traits)
+        if error := self._failed_calls.kept(_unit_key(node, slot)):
+            node.owner.calls.keep_failure(slot.kind, slot.number, error)
         # A finished step or tool is skipped with its calls, so a marker must not count those.
         maker = "" if within else node.key
         key = f"by/call/{slot.name}/{slot.place}"
@@ -244,8 +251,8 @@ class Execution:
         task.writes.clear()
         if isinstance(error, Exception) and task.is_call:
             self._fail_call(parent, "task", task.position[0], error)
-        elif isinstance(error, Exception) and parent.parent and not node.is_foreign:
-            self._fail_call(parent, "graph", hooks.subgraph_number(task.namespace), error)
+        elif isinstance(error, Exception) and task.graphs_number is not None:
+            self._fail_call(parent, "graph", task.graphs_number, error)
         # LangGraph now cancels the other nodes, unless they have threads of their own.
         if isinstance(error, Exception | HandlerExit) and not task.is_call and not is_blocking():
             keys = {error.key} if isinstance(error, OperationFailed) else set()
@@ -263,9 +270,10 @@ class Execution:
 
     def _fail_call(self, caller: Node, kind: str, number: int, error: Exception) -> None:
         (calls := caller.owner.calls).failed(kind, number, error)
-        slot = calls.slots.get((kind, number))
-        if slot and (cause := preceding_failure(self._live, _unit_key(caller, slot))):
-            calls.note(f"after/{kind}/{number}", cause)
+        if slot := calls.slots.get((kind, number)):
+            self._failed_calls.add(key := _unit_key(caller, slot), error)
+            if cause := preceding_failure(self._live, key):
+                calls.note(f"after/{kind}/{number}", cause)
 
     async def run_tool(
         self, call: Any, described: hooks.Call, execute: Callable[[], Awaitable[Any]]

@@ -1,35 +1,77 @@
-"""Keeps a retry of a node from repeating a failed effect after its fallback or undo."""
+"""Keeps a retry of a node from repeating a failed call after its fallback or undo."""
 
-from collections.abc import Iterator
+import time
+from collections.abc import Iterable, Iterator
+from copy import copy
 
 from caxton._engine.branches import Wait
 from caxton._engine.invocation import Invocation
 from caxton._engine.places import current_branch
-from caxton._log import log
+from caxton._log import describe, log
+from caxton.errors import OperationFailed
 from caxton.langgraph._served.except_clauses import has_shared
 
 _KEPT = (
     "run %s does not try '%s' again in a retry of its node, because '%s' followed its failure and "
     "may be a fallback or an undo. To retry the call itself, use its tries option"
 )
+_KEPT_CALL = (
+    "run %s raises %s again in a retry of its node, because '%s' followed that failure and may be "
+    "a fallback or an undo. To retry the task or subgraph itself, give it a RetryPolicy"
+)
 
 
 def keep_handled_failure(live: Invocation, key: str, error: BaseException | None) -> None:
     """`error` is the exception that an earlier round got from this operation."""
-    branch, waits = current_branch(), live.node_timeouts.waits if live.node_timeouts else {}
-    if not branch or key not in live.history.failures or key in live.handled:
+    waits = live.node_timeouts.waits if live.node_timeouts else {}
+    if key in live.history.failures and key not in live.handled:
+        for call in _reactions(live, _rounds(waits.get(key)), error):
+            log.warning(_KEPT, live.history.run_id, key, call.key)
+            return live.handled.add(key)
+
+
+class FailedCalls:
+    """The tasks and subgraphs whose own code has failed, which the history does not show."""
+
+    def __init__(self, live: Invocation) -> None:
+        self._live = live
+        self._failures: dict[str, tuple[Wait, Exception]] = {}
+
+    def add(self, key: str, error: Exception) -> None:
+        wait = self._live.node_timeouts and self._live.node_timeouts.waits.get(key)
+        if wait and not isinstance(error, OperationFailed) and key not in self._failures:
+            (failure := copy(wait)).observed = time.monotonic()
+            self._failures[key] = failure, error
+
+    def kept(self, key: str) -> Exception | None:
+        """Returns the call's failure if an effect or child has followed it."""
+        if not (found := self._failures.get(key)):
+            return None
+        (failure, error), history = found, self._live.history
+        for call in _reactions(self._live, [failure], error):
+            if call.key in history.reached:
+                log.warning(_KEPT_CALL, history.run_id, describe(error), call.key)
+                return error
+        self._failures.pop(key, None)
+        return None
+
+
+def _reactions(
+    live: Invocation, failures: Iterable[Wait], error: BaseException | None
+) -> Iterator[Wait]:
+    """Yields the calls that may have acted on a failure, inside the code that is being retried."""
+    if not (branch := current_branch()) or not live.node_timeouts:
         return
     shared = bool(error and has_shared(error))
-    for failure in _rounds(waits.get(key)):
+    for failure in failures:
         # The failure has not left the code that is retried, unless that has shared it.
         around = set(failure.branch.lineage())
         retried = next((each for each in branch.lineage() if each in around), None)
         reach = branch.root() if retried and shared else retried
-        for call in _calls(live, list(waits.values())) if reach else ():
+        for call in _calls(live, list(live.node_timeouts.waits.values())) if reach else ():
             follows = call.rounds <= failure.rounds and call.follows(failure, shared)
             if follows and reach in list(call.branch.lineage()):
-                log.warning(_KEPT, live.history.run_id, key, call.key)
-                return live.handled.add(key)
+                yield call
 
 
 def preceding_failure(live: Invocation, key: str) -> str:

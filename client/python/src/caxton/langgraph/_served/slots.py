@@ -91,6 +91,12 @@ class Twins:
             tasks[slot.branch].add(slot.argument)
         self._named = {key for key, group in groups.items() if _inputs_name_items(group)}
 
+    def including(self, recorded: list[Slot]) -> "Twins":
+        """A tool's retry also needs the clues of the calls that this execution has made."""
+        twins = Twins(recorded)
+        twins._taken, twins._renamed = self._taken, self._renamed
+        return twins
+
     def choose(self, call: Slot, candidates: Iterable[Slot], own: set[int] | None) -> Slot | None:
         """`own` has the places of the calls that were made for the same item."""
         best: Slot | None = None
