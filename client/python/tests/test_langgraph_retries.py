@@ -361,7 +361,7 @@ def test_a_retry_keeps_the_fallback_of_a_tool_that_has_returned(app):
 @pytest.mark.parametrize("middleware", [False, pytest.param(True, marks=pytest.mark.long)])
 @pytest.mark.parametrize("way", ["task", "subgraph", "own"])
 def test_a_retry_keeps_the_exception_of_a_call_whose_fallback_has_paid(app, way, middleware, pays):
-    pay, failures = Provider("mail", "mail"), [ValueError()]
+    pay, failures = Provider("mail", "mail"), [ValueError(lock := threading.Lock())]
 
     async def primary(state=None):
         if failures:
@@ -380,8 +380,9 @@ def test_a_retry_keeps_the_exception_of_a_call_whose_fallback_has_paid(app, way,
     async def order():
         try:
             await unit()
-        except ValueError:
-            await as_unit("subgraph", backup)
+        except ValueError as error:
+            if error.args == (lock,):
+                await as_unit("subgraph", backup)
         await pay("mail")
 
     async def node(state):
@@ -390,6 +391,35 @@ def test_a_retry_keeps_the_exception_of_a_call_whose_fallback_has_paid(app, way,
 
     retried(app, node, None if middleware else RETRY)
     assert pay.calls == ["wallet" if pays else "card", "mail"]
+
+
+@pytest.mark.parametrize("way", ["task", "subgraph", "future", "nodes"])
+def test_a_retry_repeats_a_call_whose_exception_nothing_has_reacted_to(app, way):
+    pay, failures, failed = Provider(), [ConnectionError()], asyncio.Event()
+
+    async def flaky(state=None):
+        if failures:
+            failed.set()
+            raise failures.pop()
+        await pay("card")
+
+    async def other(state=None):
+        await failed.wait()
+        await asyncio.sleep(0.05)
+        await pay("other")
+
+    async def node(state):
+        if way == "future":
+            future = as_unit("task", flaky)
+            await other()
+            await future
+        elif way == "nodes":
+            await parallel(a=flaky, b=other).compile().ainvoke({})
+        else:
+            await asyncio.gather(as_unit(way, flaky), other())
+
+    retried(app, node)
+    assert sorted(pay.calls) == ["card", "other"]
 
 
 def test_a_middlewares_retry_matches_changed_inputs_that_arrive_in_another_order(app):

@@ -254,6 +254,7 @@ class Calls:
                 self.note(key, [describe(error), _failures.record(error)])
 
     def keep_failure(self, kind: str, number: int, error: Exception) -> None:
+        self.failed(kind, number, error)
         self.note(f"failure/{kind}/{number}", [describe(error), _failures.record(error)])
 
     def release_failures(self, fatal: BaseException) -> None:
@@ -264,9 +265,9 @@ class Calls:
                 self.note(key, None)
 
     def raise_kept_failure(self, kind: str, number: int) -> None:
-        if kept := self.notes.get(f"failure/{kind}/{number}"):
-            self.failed(kind, number, error := _failures.read(kept[1], kept[0]).cause)
-            raise error
+        if kept := self.notes.get(key := f"failure/{kind}/{number}"):
+            # In a retry, the original exception is still there.
+            raise self._errors.setdefault(key, _failures.read(kept[1], kept[0]).cause)
 
     def _begin(self, round: int) -> None:
         self._round = round

@@ -152,13 +152,15 @@ class Execution:
         )
         tasks = current_node.get().owner.tasks
         result = tasks.call(slot.number, partial(start, slot.number), is_async, hold)
-        result.branch = branch
+        result.branch, result.on_read = branch, partial(self._failed_calls.observe, key)
         result.add_done_callback(lambda _: lifetime.close())
         return result
 
     async def hold_subgraph(self, number: int, lifetime: ExitStack) -> None:
         slot = current_node.get().owner.calls.slots["graph", number]
-        await self._timeouts.hold(self._begin_unit(slot, lifetime)[0])
+        key, _ = self._begin_unit(slot, lifetime)
+        lifetime.callback(self._failed_calls.observe, key)
+        await self._timeouts.hold(key)
 
     def _begin_unit(self, slot: Slot, lifetime: ExitStack) -> tuple[str, Branch | None]:
         key = _unit_key(node := current_node.get(), slot)
@@ -250,9 +252,9 @@ class Execution:
         # After a failed conditional edge, these would mark the node as finished without successors.
         task.writes.clear()
         if isinstance(error, Exception) and task.is_call:
-            self._fail_call(parent, "task", task.position[0], error)
+            self._fail_call(parent, node, "task", task.position[0], error)
         elif isinstance(error, Exception) and task.graphs_number is not None:
-            self._fail_call(parent, "graph", task.graphs_number, error)
+            self._fail_call(parent, node, "graph", task.graphs_number, error)
         # LangGraph now cancels the other nodes, unless they have threads of their own.
         if isinstance(error, Exception | HandlerExit) and not task.is_call and not is_blocking():
             keys = {error.key} if isinstance(error, OperationFailed) else set()
@@ -268,10 +270,14 @@ class Execution:
                 if keys:
                     vars(error)["_nested"] = sorted(together - keys)
 
-    def _fail_call(self, caller: Node, kind: str, number: int, error: Exception) -> None:
+    def _fail_call(
+        self, caller: Node, node: Node, kind: str, number: int, error: Exception
+    ) -> None:
         (calls := caller.owner.calls).failed(kind, number, error)
         if slot := calls.slots.get((kind, number)):
-            self._failed_calls.add(key := _unit_key(caller, slot), error)
+            key = _unit_key(caller, slot)
+            if not node.is_replaced():
+                self._failed_calls.add(key, error)
             if cause := preceding_failure(self._live, key):
                 calls.note(f"after/{kind}/{number}", cause)
 

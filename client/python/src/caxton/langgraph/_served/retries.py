@@ -1,5 +1,6 @@
 """Keeps a retry of a node from repeating a failed call after its fallback or undo."""
 
+import math
 import time
 from collections.abc import Iterable, Iterator
 from copy import copy
@@ -40,15 +41,20 @@ class FailedCalls:
     def add(self, key: str, error: Exception) -> None:
         wait = self._live.node_timeouts and self._live.node_timeouts.waits.get(key)
         if wait and not isinstance(error, OperationFailed) and key not in self._failures:
-            (failure := copy(wait)).observed = time.monotonic()
+            (failure := copy(wait)).observed = math.inf
             self._failures[key] = failure, error
+
+    def observe(self, key: str) -> None:
+        """The caller gets the outcome, so only what it begins from now on can be a reaction."""
+        if found := self._failures.get(key):
+            found[0].observed = min(found[0].observed, time.monotonic())
 
     def kept(self, key: str) -> Exception | None:
         """Returns the call's failure if an effect or child has followed it."""
         if not (found := self._failures.get(key)):
             return None
         (failure, error), history = found, self._live.history
-        for call in _reactions(self._live, [failure], error):
+        for call in _reactions(self._live, [failure], None):
             if call.key in history.reached:
                 log.warning(_KEPT_CALL, history.run_id, describe(error), call.key)
                 return error

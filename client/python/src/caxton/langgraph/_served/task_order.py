@@ -8,7 +8,7 @@ import math
 import sys
 import threading
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Generator
 from concurrent.futures import InvalidStateError
 from contextlib import suppress
 from contextvars import copy_context
@@ -29,6 +29,21 @@ _THREAD_SECONDS, _LOOP_ITERATIONS = 0.01, 20
 
 class _AsyncResult(asyncio.Future[Any]):
     branch: Branch | None = None
+    on_read: Callable[[], None]
+
+    def __await__(self) -> Generator[Any, None, Any]:
+        try:
+            return (yield from super().__await__())
+        finally:
+            self.on_read()
+
+    def exception(self) -> BaseException | None:
+        self.on_read()
+        return super().exception()
+
+    def result(self) -> Any:
+        self.on_read()
+        return super().result()
 
     def done(self) -> bool:
         if not (done := super().done()):
@@ -38,11 +53,19 @@ class _AsyncResult(asyncio.Future[Any]):
 
 class _Result(NodeFuture):
     on_timeout: Callable[[], None]
+    on_read: Callable[[], None]
+
+    def exception(self, timeout: float | None = None) -> BaseException | None:
+        try:
+            return super().exception(timeout)
+        finally:
+            self.on_read()
 
     def result(self, timeout: float | None = None) -> Any:
         try:
             return super().result(timeout)
         finally:
+            self.on_read()
             if not self.done():
                 self.on_timeout()
 
