@@ -422,6 +422,40 @@ def test_a_retry_repeats_a_call_whose_exception_nothing_has_reacted_to(app, way)
     assert sorted(pay.calls) == ["card", "other"]
 
 
+@pytest.mark.parametrize("asks", ["before", "inside", "after"])
+@pytest.mark.parametrize("way", ["subgraph", pytest.param("task", marks=pytest.mark.long)])
+def test_a_retry_after_an_interrupt_keeps_the_fallback_and_its_answer(app, way, asks):
+    pay, failures = Provider("mail", "mail"), [ValueError()]
+
+    def ask(place):
+        assert place != asks or interrupt("Pay?")
+
+    async def primary():
+        if failures:
+            raise failures.pop()
+        await pay("card")
+
+    async def backup():
+        ask("inside")
+        await pay("wallet")
+
+    async def node(state):
+        try:
+            await as_unit(way, primary)
+        except ValueError:
+            ask("before")
+            await as_unit(way, backup)
+        ask("after")
+        await pay("mail")
+
+    graph = StateGraph(State).add_node("n", node, retry_policy=RETRY).add_edge(START, "n")
+    served = serve_graph(app, graph.compile(), name="g", attempts=1)
+    with app.worker():
+        answer(run := served.submit_sync({"items": []}), "yes")
+        run.result_sync(30)
+    assert pay.calls == ["wallet", "mail"]
+
+
 def test_a_middlewares_retry_matches_changed_inputs_that_arrive_in_another_order(app):
     pay, receipts, rounds = Provider("mail"), [], []
 

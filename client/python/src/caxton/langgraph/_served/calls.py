@@ -253,7 +253,7 @@ class Calls:
             if not isinstance(error, OperationFailed) and not self.notes.get(key):
                 self.note(key, [describe(error), _failures.record(error)])
 
-    def keep_failure(self, kind: str, number: int, error: Exception) -> None:
+    def keep_failure(self, kind: str, number: int, error: BaseException) -> None:
         self.failed(kind, number, error)
         self.note(f"failure/{kind}/{number}", [describe(error), _failures.record(error)])
 
@@ -264,10 +264,15 @@ class Calls:
             if (found := found or error in causes) and self.notes.get(key):
                 self.note(key, None)
 
+    def kept_failure(self, kind: str, number: int) -> BaseException | None:
+        if not (kept := self.notes.get(key := f"failure/{kind}/{number}")):
+            return None
+        # In a retry, the original exception is still there.
+        return self._errors.setdefault(key, _failures.read(kept[1], kept[0]).cause)
+
     def raise_kept_failure(self, kind: str, number: int) -> None:
-        if kept := self.notes.get(key := f"failure/{kind}/{number}"):
-            # In a retry, the original exception is still there.
-            raise self._errors.setdefault(key, _failures.read(kept[1], kept[0]).cause)
+        if (error := self.kept_failure(kind, number)) is not None:
+            raise error
 
     def _begin(self, round: int) -> None:
         self._round = round

@@ -213,7 +213,9 @@ class Execution:
         slot = node.claim(call, within.key if within else "")
         if call.traits:
             decisions.check_graph(self._live, node, slot, call.traits)
-        if error := self._failed_calls.kept(_unit_key(node, slot)):
+        if error := node.owner.calls.kept_failure(slot.kind, slot.number):
+            self._failed_calls.lasting[_unit_key(node, slot)] = error
+        elif error := self._failed_calls.kept(_unit_key(node, slot)):
             node.owner.calls.keep_failure(slot.kind, slot.number, error)
         # A finished step or tool is skipped with its calls, so a marker must not count those.
         maker = "" if within else node.key

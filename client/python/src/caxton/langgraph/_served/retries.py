@@ -37,6 +37,8 @@ class FailedCalls:
     def __init__(self, live: Invocation) -> None:
         self._live = live
         self._failures: dict[str, tuple[Wait, Exception]] = {}
+        # An earlier execution has continued after these, in calls that this one may skip.
+        self.lasting: dict[str, BaseException] = {}
 
     def add(self, key: str, error: Exception) -> None:
         wait = self._live.node_timeouts and self._live.node_timeouts.waits.get(key)
@@ -49,10 +51,10 @@ class FailedCalls:
         if found := self._failures.get(key):
             found[0].observed = min(found[0].observed, time.monotonic())
 
-    def kept(self, key: str) -> Exception | None:
+    def kept(self, key: str) -> BaseException | None:
         """Returns the call's failure if an effect or child has followed it."""
-        if not (found := self._failures.get(key)):
-            return None
+        if key in self.lasting or not (found := self._failures.get(key)):
+            return self.lasting.get(key)
         (failure, error), history = found, self._live.history
         for call in _reactions(self._live, [failure], None):
             if call.key in history.reached:

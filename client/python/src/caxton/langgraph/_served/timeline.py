@@ -62,6 +62,8 @@ class Timeline:
             place["task_id"] = task.id
             if callers := [each.key[:12] for each in node.lineage()[1:]]:
                 place["callers"] = callers
+            if len(nodes := node.lineage()) > 1:
+                place["visit"] = nodes[-1].task_id[-12:], self.visit(node)
             place["at"] = [each.position for each in node.lineage() if each.position]
             if targets := task.followed_edges():
                 place["edges"] = [(task.name, target) for target in targets]
@@ -97,6 +99,9 @@ class Timeline:
     def visit(self, node: Node) -> str:
         """Is not empty if the node has finished before, which has used up its approvals."""
         place = self.places.get(_key(node))
+        outer, visit = (place or {}).get("visit", ("", ""))
+        if outer and node.lineage()[-1].task_id.endswith(outer):
+            return str(visit)  # A retry keeps the approvals, as it keeps their effects.
         is_repeat = place and (place["task_id"] != node.task_id or "is_repeat" in place)
         return node.task_id if is_repeat else ""
 
