@@ -456,6 +456,66 @@ def test_a_retry_after_an_interrupt_keeps_the_fallback_and_its_answer(app, way, 
     assert pay.calls == ["wallet", "mail"]
 
 
+@pytest.mark.parametrize("way", ["task", "subgraph"])
+def test_a_retry_repeats_a_failed_call_that_only_a_question_has_followed(app, way):
+    pay, failures = Provider(), [ConnectionError()]
+
+    async def flaky():
+        if failures:
+            raise failures.pop()
+        await pay("card")
+
+    async def node(state):
+        try:
+            await as_unit(way, flaky)
+        except ConnectionError:
+            if interrupt("Try again?"):
+                raise
+
+    graph = StateGraph(State).add_node("n", node, retry_policy=RETRY).add_edge(START, "n")
+    served = serve_graph(app, graph.compile(), name="g", attempts=1)
+    with app.worker():
+        answer(run := served.submit_sync({"items": []}), "yes")
+        run.result_sync(30)
+    assert pay.calls == ["card"]
+
+
+@pytest.mark.parametrize("way", ["task", "subgraph"])
+def test_a_retry_pays_no_amount_that_was_planned_after_the_approval(app, way):
+    pay, amounts = Provider(10), [9000, 9000, 10]
+
+    def plan(state):
+        return {"items": [amounts.pop()]}
+
+    async def buy(state):
+        if interrupt("Pay the planned amount?"):
+            await current_run().effect("pay", pay.send, state["items"][-1])
+
+    async def approve(state):
+        return interrupt("Pay the planned amount?")
+
+    async def node(state):
+        if way == "subgraph":
+            await (
+                StateGraph(State)
+                .add_sequence([plan, buy])
+                .add_edge(START, "plan")
+                .compile()
+                .ainvoke(state)
+            )
+        elif await task(approve)(planned := await task(plan)(state)):
+            await current_run().effect("pay", pay.send, planned["items"][-1])
+
+    graph = StateGraph(State).add_node("n", node, retry_policy=RETRY).add_edge(START, "n")
+    served = serve_graph(app, graph.compile(), name="g", attempts=1)
+    with app.worker():
+        answer(run := served.submit_sync({"items": []}), "yes")
+        if way == "task":
+            answer(run, "no")
+        run.result_sync(30)
+    assert pay.calls == ([10] if way == "subgraph" else [])
+
+
 def test_a_middlewares_retry_matches_changed_inputs_that_arrive_in_another_order(app):
     pay, receipts, rounds = Provider("mail"), [], []
 

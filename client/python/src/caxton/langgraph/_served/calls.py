@@ -257,6 +257,17 @@ class Calls:
         self.failed(kind, number, error)
         self.note(f"failure/{kind}/{number}", [describe(error), _failures.record(error)])
 
+    def note_effect(self, key: str, has_acted: Callable[[str], bool]) -> None:
+        """A later execution may skip the fallback of a kept failure, and so not see its effect."""
+        for failure in list(self._errors):
+            earlier = self.notes.get(f"effect/{failure}")
+            if self.notes.get(failure) and not (earlier and has_acted(earlier)):
+                self.note(f"effect/{failure}", key)
+                self.start_flush()
+
+    def is_followed(self, kind: str, number: int, has_acted: Callable[[str], bool]) -> bool:
+        return has_acted(self.notes.get(f"effect/failure/{kind}/{number}", ""))
+
     def release_failures(self, fatal: BaseException) -> None:
         """Lets the next attempt retry the call whose failure has ended the node, and later ones."""
         causes, found = (fatal, fatal.__cause__, *getattr(fatal, "exceptions", ())), False

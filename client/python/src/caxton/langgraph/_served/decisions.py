@@ -23,7 +23,7 @@ from caxton.langgraph._served.identity import fingerprint, lasting_parts
 from caxton.langgraph._served.nodes import Node
 from caxton.langgraph._served.slots import Slot
 
-_RESULTS, _FAILURES, _STEPS = "results", "failures", "steps"
+_RESULTS, _FAILURES, _STEPS, _ANSWERS = "results", "failures", "steps", "answers"
 _ANOTHER = (
     "a node ran again and invoked graph '{}' with the tools {} in place of graph '{}' with the "
     "tools {}. Keep each graph's name and one of its tools, and put an added or removed call "
@@ -50,18 +50,28 @@ def note_operation(node: Node, operation: Operation) -> None:
                 calls.start_flush()
 
 
+def note_answer(node: Node) -> None:
+    for each in node.lineage():
+        if each.turn:
+            node.outermost_calls().note_inner(_ANSWERS, {each.turn.call: each.turn.step})
+
+
 def is_binding(live: Invocation, node: Node, in_its_step: bool = False) -> bool:
-    """Whether an effect that may have acted has followed this node in its graph."""
+    """Whether an effect that may have acted, or was approved, has followed it in its graph."""
     if not node.turn:
         return False
     steps, first = node.outermost_calls().inner[node.turn.call], node.turn.step + (not in_its_step)
-    return max(steps.values(), default=-1) >= first and any(
-        step >= first and not key.startswith(node.prefix) and _has_acted(live, key)
+    last = max(steps.values(), default=-1)
+    # Even if its effect has failed, an approval holds only for the decisions that led to it.
+    if first <= node.outermost_calls().inner[_ANSWERS].get(node.turn.call, -1) <= last:
+        return True
+    return last >= first and any(
+        step >= first and not key.startswith(node.prefix) and has_acted(live, key)
         for key, step in reversed([*steps.items()])
     )
 
 
-def _has_acted(live: Invocation, key: str) -> bool:
+def has_acted(live: Invocation, key: str) -> bool:
     """An operation that a failed round has left running may yet act."""
     entry = live.history.entries.get(key)
     acts = entry and entry.kind in ACTING_KINDS and entry.state != pb.EFFECT_STATE_FAILED
@@ -138,6 +148,14 @@ def _digests(task: hooks.Task) -> list[str]:
         return [""]
     digests = {d for each in forms for d in (fingerprint(each)[:16], lasting_parts(each)[0])}
     return sorted(digests - {""}) or [""]
+
+
+def input_digest(value: Any) -> str:
+    try:
+        choices = _choices(value)
+    except RecursionError:
+        return ""
+    return fingerprint(choices)[:16]
 
 
 def _is_echo(task: hooks.Task, channel: str, value: Any) -> bool:

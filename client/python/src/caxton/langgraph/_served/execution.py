@@ -118,7 +118,9 @@ class Execution:
         if (node := current_node.get()).is_foreign:
             return plain(value, response_schema=response_schema)
         node.owner.calls.keep_failures()
-        return self._answers.take(node, self._timeline.visit(node.owner), value, response_schema)
+        answer = self._answers.take(node, self._timeline.visit(node.owner), value, response_schema)
+        decisions.note_answer(node)
+        return answer
 
     def check_caller(self) -> None:
         self._end_left_over()
@@ -142,6 +144,8 @@ class Execution:
                 self._live, operation.key, self._failures.raised.get(operation.key)
             )
             node.owner.calls.keep_failures()
+            for each in node.lineage():
+                each.owner.calls.note_effect(operation.key, self._has_acted)
             node.owner.calls.start_flush()
 
     def call(self, call: hooks.Call, start: Callable[[int], Any], is_async: bool) -> Any:
@@ -213,10 +217,7 @@ class Execution:
         slot = node.claim(call, within.key if within else "")
         if call.traits:
             decisions.check_graph(self._live, node, slot, call.traits)
-        if error := node.owner.calls.kept_failure(slot.kind, slot.number):
-            self._failed_calls.lasting[_unit_key(node, slot)] = error
-        elif error := self._failed_calls.kept(_unit_key(node, slot)):
-            node.owner.calls.keep_failure(slot.kind, slot.number, error)
+        self._keep_failure(node, slot)
         # A finished step or tool is skipped with its calls, so a marker must not count those.
         maker = "" if within else node.key
         key = f"by/call/{slot.name}/{slot.place}"
@@ -225,6 +226,17 @@ class Execution:
         # This may start a write, which must contain the note above.
         self.began(f"call/{slot.name}/{slot.place}")
         return slot
+
+    def _keep_failure(self, node: Node, slot: Slot) -> None:
+        calls, key = node.owner.calls, _unit_key(node, slot)
+        if (error := calls.kept_failure(slot.kind, slot.number)) is not None:
+            is_followed = partial(calls.is_followed, slot.kind, slot.number, self._has_acted)
+            self._failed_calls.replayed[key] = error, is_followed
+        elif (error := self._failed_calls.kept(key)) is not None:
+            calls.keep_failure(slot.kind, slot.number, error)
+
+    def _has_acted(self, key: str) -> bool:
+        return decisions.has_acted(self._live, key)
 
     async def run(self, task: hooks.Task) -> Any:
         parent = current_node.get()

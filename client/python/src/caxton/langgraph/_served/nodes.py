@@ -80,6 +80,8 @@ class Node:
         self.owner = self
         # The argument of its Send, or its tool call.
         self._subject: Any = None
+        self.input: Any = None
+        self.input_digest = ""
         self._purpose = self.call_id = ""
         # A retry of the parent is a new round for this node too.
         self.first_round = 1
@@ -223,6 +225,7 @@ class Node:
             call, step = turn or ("", step)
             node.position = [task.checkpoint_id[-8:], call, step, task.name]
         node._in_try = slot not in self._middleware_calls if slot else not self._is_in_middleware()
+        node.input = task.input
         node.namespace = task.id if task.is_call else task.namespace
         if isinstance(task.position[0], int):
             node._subject = task.input

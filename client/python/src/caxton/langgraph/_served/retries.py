@@ -2,7 +2,7 @@
 
 import math
 import time
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from copy import copy
 
 from caxton._engine.branches import Wait
@@ -37,8 +37,8 @@ class FailedCalls:
     def __init__(self, live: Invocation) -> None:
         self._live = live
         self._failures: dict[str, tuple[Wait, Exception]] = {}
-        # An earlier execution has continued after these, in calls that this one may skip.
-        self.lasting: dict[str, BaseException] = {}
+        # An earlier execution has continued after these. Each tells whether an effect followed.
+        self.replayed: dict[str, tuple[BaseException, Callable[[], bool]]] = {}
 
     def add(self, key: str, error: Exception) -> None:
         wait = self._live.node_timeouts and self._live.node_timeouts.waits.get(key)
@@ -53,8 +53,12 @@ class FailedCalls:
 
     def kept(self, key: str) -> BaseException | None:
         """Returns the call's failure if an effect or child has followed it."""
-        if key in self.lasting or not (found := self._failures.get(key)):
-            return self.lasting.get(key)
+        if replayed := self.replayed.get(key):
+            if replayed[1]():
+                return replayed[0]
+            self.replayed.pop(key, None)
+        if not (found := self._failures.get(key)):
+            return None
         (failure, error), history = found, self._live.history
         for call in _reactions(self._live, [failure], None):
             if call.key in history.reached:

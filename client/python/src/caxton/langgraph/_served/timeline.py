@@ -62,8 +62,8 @@ class Timeline:
             place["task_id"] = task.id
             if callers := [each.key[:12] for each in node.lineage()[1:]]:
                 place["callers"] = callers
-            if len(nodes := node.lineage()) > 1:
-                place["visit"] = nodes[-1].task_id[-12:], self.visit(node)
+            if node.input_digest:
+                place["visit"] = _execution(node), self.visit(node)
             place["at"] = [each.position for each in node.lineage() if each.position]
             if targets := task.followed_edges():
                 place["edges"] = [(task.name, target) for target in targets]
@@ -99,9 +99,11 @@ class Timeline:
     def visit(self, node: Node) -> str:
         """Is not empty if the node has finished before, which has used up its approvals."""
         place = self.places.get(_key(node))
-        outer, visit = (place or {}).get("visit", ("", ""))
-        if outer and node.lineage()[-1].task_id.endswith(outer):
-            return str(visit)  # A retry keeps the approvals, as it keeps their effects.
+        if node.parent and node.parent.parent:
+            node.input_digest = node.input_digest or decisions.input_digest(node.input)
+            execution, visit = (place or {}).get("visit", ("", ""))
+            if execution == _execution(node):
+                return str(visit)  # A retry with the same input keeps the approvals.
         is_repeat = place and (place["task_id"] != node.task_id or "is_repeat" in place)
         return node.task_id if is_repeat else ""
 
@@ -130,6 +132,10 @@ class Timeline:
                 FinalFailure(f"{problem}. Fork from that entry or an earlier one")
             )
         return writes, set()
+
+
+def _execution(node: Node) -> str:
+    return f"{node.lineage()[-1].task_id[-12:]} {node.input_digest}"
 
 
 def _key(node: Node) -> str:
