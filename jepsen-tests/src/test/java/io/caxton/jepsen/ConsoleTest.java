@@ -215,6 +215,27 @@ class ConsoleTest extends ConsoleTestBase {
     }
   }
 
+  @Test
+  void shouldAskAgainHalfAMinuteAfterASlowAnswer() throws Exception {
+    start(1);
+    go("overview");
+    String script =
+        """
+        (async () => {
+          const {lately} = await import('./api.js');
+          let now = 0, asked = 0;
+          performance.now = () => now;
+          for (const rest of [0, 29_000, 1_000]) {
+            now += rest;
+            lately('slow', async () => { asked++; now += 5_000; });
+            await new Promise(resolve => setTimeout(resolve));
+          }
+          return String(asked);
+        })()
+        """;
+    assertThat(browser.eval(script)).isEqualTo("2");
+  }
+
   private double firstPaintMillis() {
     browser.eval("document.querySelector('main').dataset.page = ''; location.reload()");
     browser.awaitTrue("painted", "document.querySelector('main')?.dataset.page");

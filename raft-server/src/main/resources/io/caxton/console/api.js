@@ -19,6 +19,8 @@ export const HERE = {consistency: 'STALE'};
 /** A question that costs the node much is asked so many times its own length later again. */
 const REST_PER_QUESTION = 100;
 const REST_MILLIS_MIN = 2000;
+/** A slow first answer must not hide a stuck task or a lost node for minutes. */
+const REST_MILLIS_MAX = 30_000;
 
 /** @type {Map<string, {answer?: any, until: number, tookMillis: number}>} */
 const seldom = new Map();
@@ -74,7 +76,7 @@ export function lately(name, ask) {
     }, () => {}).finally(() => {
       const now = performance.now();
       known.tookMillis = Math.min(known.tookMillis, now - begun);
-      known.until = now + Math.max(REST_MILLIS_MIN, known.tookMillis * REST_PER_QUESTION);
+      known.until = now + Math.min(REST_MILLIS_MAX, Math.max(REST_MILLIS_MIN, known.tookMillis * REST_PER_QUESTION));
     });
   }
   return known.answer;
