@@ -425,7 +425,7 @@ def test_a_retry_repeats_a_call_whose_exception_nothing_has_reacted_to(app, way)
 @pytest.mark.parametrize("asks", ["before", "inside", "after"])
 @pytest.mark.parametrize("way", ["subgraph", pytest.param("task", marks=pytest.mark.long)])
 def test_a_retry_after_an_interrupt_keeps_the_fallback_and_its_answer(app, way, asks):
-    pay, failures = Provider("mail", "mail"), [ValueError()]
+    pay, failures = Provider("mail", "mail", *["notice"] * 9), [ValueError()]
 
     def ask(place):
         assert place != asks or interrupt("Pay?")
@@ -437,7 +437,7 @@ def test_a_retry_after_an_interrupt_keeps_the_fallback_and_its_answer(app, way, 
 
     async def backup():
         ask("inside")
-        await pay("wallet")
+        await asyncio.gather(pay("notice", 0.2), pay("wallet"), return_exceptions=True)
 
     async def node(state):
         try:
@@ -514,6 +514,26 @@ def test_a_retry_pays_no_amount_that_was_planned_after_the_approval(app, way):
             answer(run, "no")
         run.result_sync(30)
     assert pay.calls == ([10] if way == "subgraph" else [])
+
+
+def test_a_retry_asks_again_if_a_message_has_changed(app):
+    pay, drafts = Provider("first"), ["second", "second", "first", "first"]
+
+    @task
+    async def approve(draft):
+        return interrupt("Send the draft?")
+
+    async def node(state):
+        if await approve(draft := AIMessage(drafts.pop())):
+            await current_run().effect("send", pay.send, draft.text)
+
+    graph = StateGraph(State).add_node("n", node, retry_policy=RETRY).add_edge(START, "n")
+    served = serve_graph(app, graph.compile(), name="g", attempts=1)
+    with app.worker():
+        answer(run := served.submit_sync({"items": []}), "yes")
+        answer(run, "no")
+        run.result_sync(30)
+    assert pay.calls == []
 
 
 def test_a_middlewares_retry_matches_changed_inputs_that_arrive_in_another_order(app):

@@ -32,6 +32,8 @@ NEW_ID = (
     "repeat a call or take the result of another. Call the model in its own node or in a @task"
 )
 _INNER = "inner/"
+# With so many concurrent effects after a failure, one counts as having acted.
+_EFFECTS_MAX = 16
 _PLACES = ("call/", "variables/", "traits/", _INNER)
 
 
@@ -257,16 +259,20 @@ class Calls:
         self.failed(kind, number, error)
         self.note(f"failure/{kind}/{number}", [describe(error), _failures.record(error)])
 
-    def note_effect(self, key: str, has_acted: Callable[[str], bool]) -> None:
+    def note_effect(self, key: str) -> None:
         """A later execution may skip the fallback of a kept failure, and so not see its effect."""
-        for failure in list(self._errors):
-            earlier = self.notes.get(f"effect/{failure}")
-            if self.notes.get(failure) and not (earlier and has_acted(earlier)):
-                self.note(f"effect/{failure}", key)
-                self.start_flush()
+        history = self._history
+        for failure in filter(self.notes.get, list(self._errors)):
+            with self._lock:
+                keys = self.notes.get(f"effects/{failure}", [])
+                keys = [each for each in keys if each not in history.failures]
+                if not any(map(history.settled, keys)) and len(keys) < _EFFECTS_MAX:
+                    self.note(f"effects/{failure}", [*keys, key])
+            self.start_flush()
 
     def is_followed(self, kind: str, number: int, has_acted: Callable[[str], bool]) -> bool:
-        return has_acted(self.notes.get(f"effect/failure/{kind}/{number}", ""))
+        keys = self.notes.get(f"effects/failure/{kind}/{number}", ())
+        return len(keys) == _EFFECTS_MAX or any(map(has_acted, keys))
 
     def release_failures(self, fatal: BaseException) -> None:
         """Lets the next attempt retry the call whose failure has ended the node, and later ones."""

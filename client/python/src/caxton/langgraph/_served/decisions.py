@@ -150,14 +150,6 @@ def _digests(task: hooks.Task) -> list[str]:
     return sorted(digests - {""}) or [""]
 
 
-def input_digest(value: Any) -> str:
-    try:
-        choices = _choices(value)
-    except RecursionError:
-        return ""
-    return fingerprint(choices)[:16]
-
-
 def _is_echo(task: hooks.Task, channel: str, value: Any) -> bool:
     current = task.value(channel) if task.replaces(channel) else None
     # The node may have changed a mutable value in place.

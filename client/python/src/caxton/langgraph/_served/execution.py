@@ -145,7 +145,7 @@ class Execution:
             )
             node.owner.calls.keep_failures()
             for each in node.lineage():
-                each.owner.calls.note_effect(operation.key, self._has_acted)
+                each.owner.calls.note_effect(operation.key)
             node.owner.calls.start_flush()
 
     def call(self, call: hooks.Call, start: Callable[[int], Any], is_async: bool) -> Any:

@@ -11,6 +11,7 @@ from caxton._protocol import pb
 from caxton.errors import FinalFailure
 from caxton.langgraph._served import decisions, hooks
 from caxton.langgraph._served.checkpoints import Marks
+from caxton.langgraph._served.identity import fingerprint
 from caxton.langgraph._served.nodes import Node
 from caxton.langgraph._served.saved_writes import SavedWrites, Writes
 
@@ -63,7 +64,10 @@ class Timeline:
             if callers := [each.key[:12] for each in node.lineage()[1:]]:
                 place["callers"] = callers
             if node.input_digest:
-                place["visit"] = _execution(node), self.visit(node)
+                # Once it has made the approved call, another input only replays that.
+                has_acted = any(decisions.has_acted(live, each) for each in node.round().keys)
+                digest = "" if has_acted else node.input_digest
+                place["visit"] = _outermost(node), digest, self.visit(node)
             place["at"] = [each.position for each in node.lineage() if each.position]
             if targets := task.followed_edges():
                 place["edges"] = [(task.name, target) for target in targets]
@@ -100,9 +104,9 @@ class Timeline:
         """Is not empty if the node has finished before, which has used up its approvals."""
         place = self.places.get(_key(node))
         if node.parent and node.parent.parent:
-            node.input_digest = node.input_digest or decisions.input_digest(node.input)
-            execution, visit = (place or {}).get("visit", ("", ""))
-            if execution == _execution(node):
+            node.input_digest = node.input_digest or fingerprint(node.input)[:16]
+            outermost, digest, visit = (place or {}).get("visit", ("", "", ""))
+            if outermost == _outermost(node) and digest in ("", node.input_digest):
                 return str(visit)  # A retry with the same input keeps the approvals.
         is_repeat = place and (place["task_id"] != node.task_id or "is_repeat" in place)
         return node.task_id if is_repeat else ""
@@ -134,8 +138,8 @@ class Timeline:
         return writes, set()
 
 
-def _execution(node: Node) -> str:
-    return f"{node.lineage()[-1].task_id[-12:]} {node.input_digest}"
+def _outermost(node: Node) -> str:
+    return node.lineage()[-1].task_id[-12:]
 
 
 def _key(node: Node) -> str:
