@@ -248,6 +248,9 @@ class Calls:
     def failed(self, kind: str, number: int, error: BaseException) -> None:
         self._errors.setdefault(f"failure/{kind}/{number}", error)
 
+    def error(self, kind: str, number: int) -> BaseException | None:
+        return self._errors.get(f"failure/{kind}/{number}")
+
     def keep_failures(self) -> None:
         """The node has continued after these, for example with a fallback."""
         for key, error in list(self._errors.items()):

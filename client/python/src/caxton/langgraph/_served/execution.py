@@ -33,6 +33,7 @@ from caxton.langgraph._served.nodes import Node, calling_node, current_node, nod
 from caxton.langgraph._served.restarts import Restarts
 from caxton.langgraph._served.retries import FailedCalls, keep_handled_failure, preceding_failure
 from caxton.langgraph._served.sibling_failures import SiblingFailures
+from caxton.langgraph._served.skipped_failures import SkippedFailures
 from caxton.langgraph._served.slots import Slot
 from caxton.langgraph._served.streaming import Streams
 from caxton.langgraph._served.task_order import TaskOrder
@@ -68,6 +69,7 @@ class Execution:
         self._live, self._root = marks.run._live, Node()
         self._fork_path, self._failed_calls = ForkPath(self._live), FailedCalls(self._live)
         self._failures = SiblingFailures(self._live, self._root)
+        self._skipped = SkippedFailures(self._live)
         self._timeouts = self._live.node_timeouts or NodeTimeouts(self._live.scheduler)
         self._live.node_timeouts = self._timeouts
         self._pool = ThreadPoolExecutor(_THREADS, "caxton-node")
@@ -143,6 +145,7 @@ class Execution:
             keep_handled_failure(
                 self._live, operation.key, self._failures.raised.get(operation.key)
             )
+            self._skipped.keep_effect(node, operation)
             node.owner.calls.keep_failures()
             for each in node.lineage():
                 each.owner.calls.note_effect(operation.key)
@@ -234,6 +237,9 @@ class Execution:
             self._failed_calls.replayed[key] = error, is_followed
         elif (error := self._failed_calls.kept(key)) is not None:
             calls.keep_failure(slot.kind, slot.number, error)
+        elif (error := self._skipped.kept_call(node, slot, key)) is not None:
+            calls.keep_failure(slot.kind, slot.number, error)
+            self._failed_calls.replayed[key] = error, lambda: True
 
     def _has_acted(self, key: str) -> bool:
         return decisions.has_acted(self._live, key)
@@ -370,6 +376,7 @@ class Execution:
             live.check()
         with decisions.keeping_failure(live, node, task):
             result = await self._execute(node, task)
+        await self._skipped.note_caught(node)
         await node.calls.finish_writes()
         if writes:
             fresh = [write for write in task.writes if write[0] in renewed]

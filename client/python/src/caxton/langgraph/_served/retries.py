@@ -27,8 +27,12 @@ def keep_handled_failure(live: Invocation, key: str, error: BaseException | None
     waits = live.node_timeouts.waits if live.node_timeouts else {}
     if key in live.history.failures and key not in live.handled:
         for call in _reactions(live, _rounds(waits.get(key)), error):
-            log.warning(_KEPT, live.history.run_id, key, call.key)
-            return live.handled.add(key)
+            return keep_failure(live, key, call.key)
+
+
+def keep_failure(live: Invocation, key: str, follower: str) -> None:
+    log.warning(_KEPT, live.history.run_id, key, follower)
+    live.handled.add(key)
 
 
 class FailedCalls:

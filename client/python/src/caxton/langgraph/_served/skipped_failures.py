@@ -1,0 +1,76 @@
+"""Tells a retry about the failures inside tasks and subgraphs that ended before a restart.
+
+After a crash or an interrupt, LangGraph skips that code, so the node does not see them again. A
+retry does run it, and would repeat a failed call after its fallback.
+"""
+
+from caxton import _failures
+from caxton._engine.divergence import ACTING_KINDS
+from caxton._engine.invocation import Invocation
+from caxton._engine.places import current_branch
+from caxton._engine.scope import Operation
+from caxton._log import describe
+from caxton.errors import OperationFailed
+from caxton.langgraph._served.decisions import has_acted
+from caxton.langgraph._served.identity import fingerprint
+from caxton.langgraph._served.nodes import Node
+from caxton.langgraph._served.retries import keep_failure
+from caxton.langgraph._served.slots import Slot
+
+
+class SkippedFailures:
+    def __init__(self, live: Invocation) -> None:
+        self._live = live
+        # A fork inherits notes, but may run their calls anew.
+        self._owner = f"caught-{fingerprint(live.history.run_id)[:8]}"
+
+    def keep_effect(self, node: Node, operation: Operation) -> None:
+        key, failures = operation.key, self._live.history.failures
+        if key in failures and not operation.scope.owner and self._is_unseen(node, key):
+            if operation.rounds > 1 and (follower := self._follower(failures[key])):
+                keep_failure(self._live, key, follower)
+
+    async def note_caught(self, node: Node) -> None:
+        """Call this when a node has finished, because its own notes then end."""
+        calls, outer = node.calls, node.outermost_calls()
+        if calls is outer:
+            return
+        caught: dict[str, object] = {}
+        for (kind, number), slot in sorted(calls.slots.items()):
+            error, earlier = calls.error(kind, number), outer.inner[self._owner].get(_name(slot))
+            if error is not None and not isinstance(error, OperationFailed):
+                is_followed = calls.is_followed(kind, number, lambda k: has_acted(self._live, k))
+                # A retry that has kept the failure ends after the effects that followed it.
+                outcome = 0 if is_followed else earlier[2] if earlier else self._live.history.seen
+                caught[_name(slot)] = [describe(error), _failures.record(error), outcome]
+            elif earlier or _name(slot) in caught:
+                caught[_name(slot)] = None
+        if caught:
+            outer.note_inner(self._owner, caught)
+            await outer.flush()
+
+    def kept_call(self, node: Node, slot: Slot, key: str) -> BaseException | None:
+        """Returns the exception of a task or subgraph if an effect or child has followed it."""
+        caught = node.outermost_calls().inner[self._owner].get(_name(slot))
+        if caught and self._is_unseen(node, key) and self._follower(caught[2]):
+            return _failures.read(caught[1], caught[0]).cause
+        return None
+
+    def _is_unseen(self, node: Node, key: str) -> bool:
+        """Whether it is in an inner node, and this execution has not reached it before."""
+        timeouts, branch = self._live.node_timeouts, current_branch()
+        if not (timeouts and branch) or node.owner.calls is node.outermost_calls():
+            return False
+        return not (wait := timeouts.waits.get(key)) or wait.branch.root() is not branch.root()
+
+    def _follower(self, outcome: int) -> str:
+        """Returns an effect or child that began after that outcome. Its node is not known."""
+        for entry in reversed(list(self._live.history.entries.values())):
+            is_later = (entry.origin.turn or entry.outcome) > outcome
+            if is_later and entry.kind in ACTING_KINDS and has_acted(self._live, entry.key):
+                return str(entry.key)
+        return ""
+
+
+def _name(slot: Slot) -> str:
+    return f"{slot.name}/{slot.place}"

@@ -1,0 +1,123 @@
+"""A retry after a restart knows the failures inside the tasks and subgraphs that had finished."""
+
+import random
+
+import pytest
+from langgraph.func import task
+from langgraph.graph import START, StateGraph
+from langgraph.types import interrupt
+from test_langgraph_retries import RETRY, Provider, as_tool, as_unit
+from test_langgraph_serving import State, answer
+
+from caxton import EffectFailed
+from caxton.langgraph import serve_graph
+
+WAYS = ["task", "subgraph"]
+
+
+def nested(ways, function):
+    """Returns a function that calls this one through each of the ways, from the outermost."""
+    if not ways:
+        return function
+    inner = nested(ways[1:], function)
+    return lambda: as_tool(inner) if ways[0] == "tool" else as_unit(ways[0], inner)
+
+
+def card(pay, way):
+    """Fails once, in an effect or in the code of a task or subgraph."""
+    if way == "effect":
+        pay.down.append("card")
+        return lambda: pay("card")
+    failures = [ValueError("declined")]
+
+    async def charge():
+        if failures:
+            raise failures.pop()
+        await pay("card")
+
+    return nested([way], charge)
+
+
+def finish(app, node, questions=1):
+    graph = StateGraph(State).add_node("n", node, retry_policy=RETRY).add_edge(START, "n")
+    served = serve_graph(app, graph.compile(), name="g", attempts=1)
+    with app.worker():
+        run = served.submit_sync({"items": []})
+        for _ in range(questions):
+            answer(run, "yes")
+        run.result_sync(30)
+
+
+@pytest.mark.parametrize(
+    "seed", [0, 1, 2, *(pytest.param(n, marks=pytest.mark.long) for n in range(3, 30))]
+)
+def test_a_retry_keeps_a_failure_whose_fallback_paid_before_a_restart(app, seed):
+    rng = random.Random(seed)
+    ways = [*rng.choices([*WAYS, "tool"], k=rng.randrange(2)), rng.choice(WAYS)]
+    rng.shuffle(ways)
+    failing, questions = rng.choice(["effect", *WAYS]), rng.randint(1, 2)
+    print(f"seed {seed}: {failing} in {ways}, {questions} questions")
+    pay = Provider(*["ship-0"] * rng.randint(1, 2), "ship-1")
+    primary = card(pay, failing)
+
+    async def charge():
+        try:
+            await primary()
+        except (EffectFailed, ValueError):
+            await pay("bank")
+
+    async def node(state):
+        await nested(ways, charge)()
+        for number in range(questions):
+            interrupt(f"Ship {number}?")
+            await pay(f"ship-{number}")
+
+    finish(app, node, questions)
+    assert pay.calls == ["bank", *(f"ship-{number}" for number in range(questions))]
+
+
+@pytest.mark.parametrize("has_fallback", [True, False])
+@pytest.mark.parametrize("failing", ["effect", "task"])
+def test_only_a_later_effect_keeps_a_failure_that_a_task_has_reported(app, failing, has_fallback):
+    pay = Provider("ship", "mail")
+    primary = card(pay, failing)
+
+    @task
+    async def charge():
+        await pay("hold")
+        try:
+            await primary()
+        except (EffectFailed, ValueError):
+            return False
+        return True
+
+    async def node(state):
+        if not await charge() and has_fallback:
+            await pay("bank")
+        interrupt("Ship?")
+        await pay("ship")
+        interrupt("Mail?")
+        await pay("mail")
+
+    finish(app, node, 2)
+    assert pay.calls == ["hold", "bank" if has_fallback else "card", "ship", "mail"]
+
+
+def test_a_retry_keeps_the_undo_of_a_task_that_failed_before_a_restart(app):
+    pay = Provider("card", "mail")
+
+    async def charge():
+        try:
+            await pay("card")
+        except EffectFailed:
+            await pay("undo")
+            raise ValueError("declined") from None
+
+    async def node(state):
+        with pytest.raises(ValueError, match="declined"):
+            await as_unit("task", charge)
+        interrupt("Mail?")
+        await pay("mail")
+
+    finish(app, node)
+    assert pay.calls == ["undo", "mail"]
