@@ -16,7 +16,8 @@ from langgraph.checkpoint.base import CheckpointTuple, empty_checkpoint
 from caxton._log import describe, log
 from caxton.errors import CaxtonError, FinalFailure, NotFound
 from caxton.langgraph._layout import Head, Write
-from caxton.langgraph._served import hooks, merges
+from caxton.langgraph._served import merges
+from caxton.langgraph._served.channels import is_delta, lasting, read_state, snapshot, state_writes
 from caxton.langgraph._served.checkpoints import (
     EDITS,
     INVOCATION,
@@ -41,7 +42,7 @@ DELETED = "its checkpoints were deleted"
 async def merge_stopped(marks: Marks, channels: dict[str, Any]) -> None:
     """Shows a new turn the work of resumed turns that were cancelled or failed again."""
     if invocations := await _entered(marks):
-        deltas = {name: each for name, each in channels.items() if hooks.is_delta(each)}
+        deltas = {name: each for name, each in channels.items() if is_delta(each)}
         for invocation in invocations:
             branch = Branch(replace(marks, invocation=invocation, deltas=deltas), channels)
             try:
@@ -74,7 +75,7 @@ async def _set_entered(marks: Marks, invocations: list[str]) -> None:
 
 
 def _progress(head: Head, writes: Sequence[Write]) -> list[Any]:
-    return [head.id, len(hooks.state_writes([(each.channel, None) for each in writes]))]
+    return [head.id, len(state_writes([(each.channel, None) for each in writes]))]
 
 
 def _shown(value: Any) -> str:
@@ -181,7 +182,7 @@ class Branch:
         states = [each.checkpoint["channel_values"] for each in (before, base, now, own)]
         fields = {
             name: merges.Sides(*(each.get(name, merges.ABSENT) for each in states))
-            for name in hooks.lasting(self._channels)
+            for name in lasting(self._channels)
         }
         changed = {name for name, each in fields.items() if not merges.same(each.own, each.base)}
         others = await later_writes(marks, first.id, changed)
@@ -223,14 +224,14 @@ class Branch:
     async def _read(self, namespace: str = "", id: Any = None) -> CheckpointTuple:
         if not (saved := await self._saver.aget_tuple(self._config(namespace, id))):
             raise refusal(DELETED)
-        deltas = await hooks.state(self._marks.deltas, self._saver, saved)
+        deltas = await read_state(self._marks.deltas, self._saver, saved)
         saved.checkpoint["channel_values"].update(deltas)
         return saved
 
     async def _put(self, parent: RunnableConfig, saved: CheckpointTuple, metadata: Any) -> None:
         """Writes all values, because namespaces do not share them."""
         values = saved.checkpoint["channel_values"]
-        values.update({c: hooks.snapshot(values[c]) for c in self._marks.deltas if c in values})
+        values.update({c: snapshot(values[c]) for c in self._marks.deltas if c in values})
         metadata.pop(_DELTA_COUNTERS, None)
         await self._saver.aput(
             parent, saved.checkpoint, metadata, saved.checkpoint["channel_versions"]

@@ -20,7 +20,9 @@ from caxton._runtime import blocking
 from caxton.errors import FinalFailure
 from caxton.langgraph._served import hooks
 from caxton.langgraph._served.calls import Calls, Notes, places_in
+from caxton.langgraph._served.channels import ERROR, INTERRUPT, has_next_nodes, read_state, snapshot
 from caxton.langgraph._served.counters import Counts
+from caxton.langgraph._served.host import Task
 from caxton.langgraph._served.nodes import Node, current_node
 from caxton.langgraph._served.unanswered import close_tool_calls
 from caxton.langgraph.saver import CaxtonSaver
@@ -30,7 +32,7 @@ INVOCATION, _STEP, _COUNTS = "caxton_invocation", "caxton_step", "caxton_counts"
 TURN, _NOTES = "caxton_turn", "__caxton_calls__"
 # The sources of the checkpoints that update_state writes.
 EDITS = ("update", "fork")
-_STOPS = (hooks.INTERRUPT, hooks.ERROR)
+_STOPS = (INTERRUPT, ERROR)
 
 
 @dataclass
@@ -63,7 +65,7 @@ class Marks:
                 for key, value in places_in(notes).items():
                     self._inherited.setdefault(notes["node"], {}).setdefault(key, value)
 
-    def calls(self, node: Node, task: hooks.Task) -> Calls:
+    def calls(self, node: Node, task: Task) -> Calls:
         """Its notes are pending writes of the node's checkpoint, which LangGraph ignores."""
         outer = node.outermost_calls() if node.parent and node.parent.parent else None
 
@@ -167,7 +169,7 @@ class _MarkingSaver(CaxtonSaver):
             node.first_steps[namespace] = found.metadata["step"] - last[_STEP]
             (counts := marks.counts.get(namespace, {})).update(last.get(_COUNTS, ()))
             for task_id, channel, value in found.pending_writes or ():
-                if channel == hooks.INTERRUPT:
+                if channel == INTERRUPT:
                     marks.interrupts[task_id] = list(value)
                     counts.clear()  # LangGraph also counts from zero after an interrupt.
                 elif channel == _NOTES:
@@ -188,8 +190,8 @@ class _MarkingSaver(CaxtonSaver):
         node.first_steps[namespace] = found.metadata["step"] + 2
         versions: Any = found.checkpoint["channel_versions"]
         values = found.checkpoint["channel_values"]
-        if not namespace and hooks.has_next_nodes(found.checkpoint):
-            values.update(await hooks.state(marks.deltas, marks.saver, found))
+        if not namespace and has_next_nodes(found.checkpoint):
+            values.update(await read_state(marks.deltas, marks.saver, found))
         changed = close_tool_calls(found, marks.run._grant.payload)
         marks.repaired[namespace] = {channel: copy(values[channel]) for channel in changed}
         for channel in marks.repaired[namespace]:
@@ -214,7 +216,7 @@ class _MarkingSaver(CaxtonSaver):
             for channel, value in marks.repaired.pop(namespace, {}).items():
                 new_versions = {**new_versions, channel: checkpoint["channel_versions"][channel]}
                 if channel in marks.deltas and not namespace:
-                    checkpoint["channel_values"][channel] = hooks.snapshot(value)
+                    checkpoint["channel_values"][channel] = snapshot(value)
         stored = await super().aput(marks.stored(config), checkpoint, metadata, new_versions)
         return marks.shown(stored)
 

@@ -18,7 +18,8 @@ from caxton._engine.scope import Operation
 from caxton._log import describe
 from caxton._protocol import pb
 from caxton.errors import FinalFailure, OperationFailed
-from caxton.langgraph._served import hooks, shapes
+from caxton.langgraph._served import shapes
+from caxton.langgraph._served.host import Task
 from caxton.langgraph._served.identity import fingerprint, lasting_parts
 from caxton.langgraph._served.nodes import Node
 from caxton.langgraph._served.slots import Slot
@@ -89,7 +90,7 @@ def check_graph(live: Invocation, caller: Node, slot: Slot, traits: list[Any]) -
         calls.note(key, traits)
 
 
-def check_step(live: Invocation, node: Node, task: hooks.Task) -> None:
+def check_step(live: Invocation, node: Node, task: Task) -> None:
     """New code that adds or removes a step changes the keys of all later ones."""
     if not (node.turn and node.position and node.parent) or node.is_left_over(None):
         return
@@ -106,7 +107,7 @@ def check_step(live: Invocation, node: Node, task: hooks.Task) -> None:
 
 
 @contextmanager
-def keeping_failure(live: Invocation, node: Node, task: hooks.Task) -> Iterator[None]:
+def keeping_failure(live: Invocation, node: Node, task: Task) -> Iterator[None]:
     """A node fails again if its error handler has led to an effect, which may be a fallback."""
     if not (node.turn and task.has_error_handler):
         yield
@@ -126,7 +127,7 @@ def keeping_failure(live: Invocation, node: Node, task: hooks.Task) -> Iterator[
         raise
 
 
-async def compare(live: Invocation, node: Node, task: hooks.Task) -> None:
+async def compare(live: Invocation, node: Node, task: Task) -> None:
     """Call this when a node has finished. Even a graph that now ends would hide its effects."""
     if not node.turn or node.is_left_over(None):
         return
@@ -139,7 +140,7 @@ async def compare(live: Invocation, node: Node, task: hooks.Task) -> None:
         await calls.flush()
 
 
-def _digests(task: hooks.Task) -> list[str]:
+def _digests(task: Task) -> list[str]:
     """Any of these may recur, because a recent time or an echo of the input can be a constant."""
     writes = [(c, _as_messages(c, value)) for c, value in task.writes if not task.is_untracked(c)]
     try:
@@ -150,7 +151,7 @@ def _digests(task: hooks.Task) -> list[str]:
     return sorted(digests - {""}) or [""]
 
 
-def _is_echo(task: hooks.Task, channel: str, value: Any) -> bool:
+def _is_echo(task: Task, channel: str, value: Any) -> bool:
     current = task.value(channel) if task.replaces(channel) else None
     # The node may have changed a mutable value in place.
     return (

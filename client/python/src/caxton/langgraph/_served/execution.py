@@ -1,9 +1,8 @@
 """Runs the nodes of one pass, so that no node loses its work because of another."""
 
-import asyncio
 import sys
 import time
-from collections.abc import Awaitable, Callable, Iterable, Iterator
+from collections.abc import Awaitable, Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager
 from functools import partial
@@ -18,16 +17,18 @@ from caxton._engine.loop_hooks import own_executor
 from caxton._engine.node_timeouts import NodeTimeouts
 from caxton._engine.places import current_branch, in_node
 from caxton._engine.scope import Operation
-from caxton._log import describe, log
+from caxton._log import describe
 from caxton._runtime import is_blocking, run_sync
 from caxton.errors import FinalFailure, HandlerExit, LeaseLost, OperationFailed
-from caxton.langgraph._served import decisions, hooks
+from caxton.langgraph._served import decisions, draining, hooks
 from caxton.langgraph._served.answers import Answers
 from caxton.langgraph._served.calls import REORDERED
+from caxton.langgraph._served.channels import RETURN
 from caxton.langgraph._served.checkpoints import Marks
 from caxton.langgraph._served.counters import Counts, counting
 from caxton.langgraph._served.except_clauses import is_cleaning_up
 from caxton.langgraph._served.forks import ForkPath
+from caxton.langgraph._served.host import Call, Task
 from caxton.langgraph._served.identity import fingerprint
 from caxton.langgraph._served.nodes import Node, calling_node, current_node, node_context
 from caxton.langgraph._served.restarts import Restarts
@@ -50,9 +51,6 @@ REMOVED = (
 )
 # Threads start on demand. Nodes may wait for each other, so a queue for threads could deadlock.
 _THREADS = sys.maxsize
-_POLL_SECONDS = 0.05
-# How long a failure waits for siblings that work, and for those that wait, perhaps for this node.
-_WORKING_SECONDS, _WAITING_SECONDS = 3600, 30
 
 
 class Execution:
@@ -87,7 +85,7 @@ class Execution:
             self._pool.shutdown(wait=False)
 
     def is_working(self) -> bool:
-        return self._any_works(self._root.leaves())
+        return draining.any_works(self._live, self._root.leaves())
 
     def failed(self, error: OperationFailed) -> None:
         self._failures.raised[error.key] = error
@@ -151,7 +149,7 @@ class Execution:
                 each.owner.calls.note_effect(operation.key)
             node.owner.calls.start_flush()
 
-    def call(self, call: hooks.Call, start: Callable[[int], Any], is_async: bool) -> Any:
+    def call(self, call: Call, start: Callable[[int], Any], is_async: bool) -> Any:
         slot, lifetime = self._claim(call), ExitStack()
         key, branch = self._begin_unit(slot, lifetime)
         hold = (
@@ -177,12 +175,12 @@ class Execution:
     def round(self) -> int:
         return current_node.get().round().rounds
 
-    def start_subgraph(self, call: hooks.Call) -> int:
+    def start_subgraph(self, call: Call) -> int:
         number = self._claim(call).number
         current_node.get().owner.calls.raise_kept_failure("graph", number)
         return number
 
-    def start_foreign_graph(self, call: hooks.Call) -> int | None:
+    def start_foreign_graph(self, call: Call) -> int | None:
         """It takes no saved progress, so a doubtful match matters only to its operations."""
         if not (node := current_node.get()).parent:
             return None
@@ -208,13 +206,13 @@ class Execution:
         counts = self._marks.counts[place.get("checkpoint_ns", "")] = Counts()
         return counting(declared, counts)
 
-    def _claim(self, call: hooks.Call) -> Slot:
+    def _claim(self, call: Call) -> Slot:
         try:
             return self._match(call)
         except FinalFailure as swapped:
             raise self._live.fail(swapped) from None
 
-    def _match(self, call: hooks.Call) -> Slot:
+    def _match(self, call: Call) -> Slot:
         self._end_left_over()
         node, within = current_node.get(), self._live.scope().owner
         slot = node.claim(call, within.key if within else "")
@@ -244,7 +242,7 @@ class Execution:
     def _has_acted(self, key: str) -> bool:
         return decisions.has_acted(self._live, key)
 
-    async def run(self, task: hooks.Task) -> Any:
+    async def run(self, task: Task) -> Any:
         parent = current_node.get()
         node = parent.child(task, self._marks.thread)
         node.calls = self._marks.calls(node, task)
@@ -268,7 +266,7 @@ class Execution:
             finally:
                 node.tasks.closed = True
 
-    async def _fail(self, parent: Node, node: Node, task: hooks.Task, error: BaseException) -> None:
+    async def _fail(self, parent: Node, node: Node, task: Task, error: BaseException) -> None:
         # After a failed conditional edge, these would mark the node as finished without successors.
         task.writes.clear()
         if isinstance(error, Exception) and task.is_call:
@@ -282,7 +280,9 @@ class Execution:
             together = parent.failed_keys.setdefault(task.namespace, set())
             together.update(keys, vars(error).get("_nested", ()))
             try:
-                await self._let_finish(parent, node, f"'{task.name}' failed with {describe(error)}")
+                await draining.let_finish(
+                    self._live, parent, node, f"'{task.name}' failed with {describe(error)}"
+                )
             finally:
                 self._failures.fatal -= keys
                 parent.failed_keys.pop(task.namespace, None)
@@ -302,7 +302,7 @@ class Execution:
                 calls.note(f"after/{kind}/{number}", cause)
 
     async def run_tool(
-        self, call: Any, described: hooks.Call, execute: Callable[[], Awaitable[Any]]
+        self, call: Any, described: Call, execute: Callable[[], Awaitable[Any]]
     ) -> Any:
         parent = current_node.get()
         slot = self._claim(described)
@@ -353,7 +353,7 @@ class Execution:
                 cancelled.stop()
             self._live.scheduler.advance()
 
-    async def _run(self, node: Node, task: hooks.Task) -> Any:
+    async def _run(self, node: Node, task: Task) -> Any:
         live, begun = self._live, time.monotonic()
         if (
             saved := self._marks.interrupts.pop(task.id, None)
@@ -367,7 +367,7 @@ class Execution:
             self.reject_removed(task.thread, part)
         if writes and not renewed:
             task.writes.extend(writes)
-            return dict(writes).get(hooks.RETURN)
+            return dict(writes).get(RETURN)
         if node.parent is self._root:
             live.check()
             if live.journal.paused or live._host.stops_at() < begun + 1.5 * live.longest_call:
@@ -398,7 +398,7 @@ class Execution:
         if written := self._live.output.written:
             await written.wait_or(self._live.scheduler.closed)
 
-    async def _execute(self, node: Node, task: hooks.Task) -> Any:
+    async def _execute(self, node: Node, task: Task) -> Any:
         try:
             return await task.execute(partial(self._streams.custom, node))
         except GraphInterrupt as stop:
@@ -406,53 +406,17 @@ class Execution:
                 raise
             if not stop.args[0]:
                 raise self._live.fail(FinalFailure(BREAKPOINTS)) from None
-            await self._let_calls_finish(node)
+            await draining.let_calls_finish(self._live, node)
             await node.calls.flush()
             raised = {each.id: each for each in stop.args[0]} | node.round().raised
             raise GraphInterrupt(tuple(raised.values())) from None
         except (Exception, HandlerExit) as error:
             if node.tool_count:
-                await self._let_calls_finish(node)
+                await draining.let_calls_finish(self._live, node)
             node.calls.release_failures(error)
             if not self._live.root.closed:
                 await node.calls.flush()
             raise
-
-    async def _let_calls_finish(self, node: Node) -> None:
-        """`gather` raises the first exception while the other calls still run."""
-        pause = _POLL_SECONDS
-        while (node.tool_count or node.calls.slots) and not (
-            is_blocking() or self._live.root.closed
-        ):
-            await asyncio.sleep(pause)
-            if not node.children and (self._live.ended.done or not node.has_running_calls()):
-                return
-            pause = min(1, 1.2 * pause)
-
-    async def _let_finish(self, parent: Node, node: Node, failure: str) -> None:
-        begun = worked = time.monotonic()
-        # A node that has just been scheduled is not in the tree yet, so one look is not enough.
-        empty = 0
-        while empty < 2 and not self._live.root.closed:
-            await asyncio.sleep(max(_POLL_SECONDS, len(parent.children) / 1000))
-            others, now = node.neighbours(), time.monotonic()
-            empty = 0 if others else empty + 1
-            if self._any_works(others) or any(
-                not o.is_idle(True) for o in [*self._live.root.running]
-            ):
-                worked = now
-            if now > min(begun + _WORKING_SECONDS, worked + _WAITING_SECONDS):
-                return
-            if others and failure:
-                log.warning(
-                    "run %s lets its other nodes finish after %s", self._marks.run.id, failure
-                )
-                failure = ""
-
-    def _any_works(self, nodes: Iterable[Node]) -> bool:
-        with self._live.lock:
-            waits = {o.key.partition("/")[0] + "/" for o in self._live.root.queue.open if o.waiters}
-        return any(node.prefix not in waits and not node.cap_waits for node in nodes)
 
 
 def _unit_key(caller: Node, slot: Slot) -> str:

@@ -11,7 +11,7 @@ from caxton._engine.invocation import Invocation
 from caxton._engine.scope import Operation
 from caxton._protocol import Message, pb
 from caxton.errors import FinalFailure
-from caxton.langgraph._served import hooks
+from caxton.langgraph._served.host import Task
 from caxton.langgraph._served.identity import fingerprint
 from caxton.langgraph._served.nodes import Node
 
@@ -49,7 +49,7 @@ class ForkPath:
             steps = self._steps[call] = {n: each for n, each in steps.items() if n < step}
         steps.setdefault(step, (checkpoint, set()))[1].add(name)
 
-    def check_step(self, node: Node, task: hooks.Task) -> None:
+    def check_step(self, node: Node, task: Task) -> None:
         at = node.position[1:] if self._has_effects and not node.is_foreign else []
         if at and (reused := self._steps[at[0]].get(at[1])):
             if missing := reused[1] - task.step_names():

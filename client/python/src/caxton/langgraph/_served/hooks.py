@@ -6,21 +6,20 @@ Outside a served graph, the wrappers only pass the call on.
 
 import asyncio
 import threading
-from collections.abc import Awaitable, Callable, Sequence
+from collections.abc import Awaitable, Callable
 from concurrent.futures import Future
 from contextlib import ExitStack
 from contextvars import ContextVar
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from functools import cache, partial
 from importlib import import_module
 from importlib.metadata import version
+from inspect import signature
 from types import FunctionType
-from typing import Any, NamedTuple, Protocol
+from typing import Any
 
 from langchain_core.messages import BaseMessage, HumanMessage
 from langchain_core.runnables import RunnableConfig
-from langgraph.channels import DeltaChannel, EphemeralValue, LastValue, UntrackedValue
-from langgraph.checkpoint.base import Checkpoint
 from langgraph.constants import TAG_HIDDEN
 from langgraph.pregel import Pregel
 from langgraph.types import Command, interrupt
@@ -29,107 +28,15 @@ from caxton._engine.places import pass_on_variables, place
 from caxton._log import log
 from caxton._runtime import blocking
 from caxton.langgraph._served import shapes
+from caxton.langgraph._served.channels import JOIN, SENDS, target
+from caxton.langgraph._served.host import Call, Host, Task
 from caxton.langgraph._served.identity import fingerprint, lasting_parts
 
-INTERRUPT, RETURN, ERROR = "__interrupt__", "__return__", "__error__"
 _RUNTIME, _CALL, _SCRATCHPAD = "__pregel_runtime", "__pregel_call", "__pregel_scratchpad"
 # LangGraph recomputes these managed values whenever a graph resumes.
 _MANAGED = ("remaining_steps", "is_last_step")
 _OWN_SETTINGS = ("__", "checkpoint_", "thread_id", "caxton")
 _STATE_READERS = ("get_state", "aget_state", "get_state_history", "aget_state_history")
-_TRIGGER, _JOIN, _SENDS = "branch:to:", "join:", "__pregel_tasks"
-
-
-@dataclass
-class Task:
-    """One visit of a node, or one call of a `@task` function."""
-
-    id: str
-    name: str
-    input: Any
-    writes: Any
-    channels: dict[str, Any]
-    # Returns the names of all nodes of its step.
-    step_names: Callable[[], set[str]]
-    successors: dict[str, set[str]]
-    # Names the part of the graph to which a write leads, if that has been removed.
-    removed_part: Callable[[str, Any], str]
-    thread: str
-    namespace: str
-    checkpoint_id: str
-    step: int
-    # The indexes of its Send and the node whose error it handles, or the number of its call.
-    position: list[Any]
-    has_error_handler: bool
-    is_call: bool
-    is_hidden: bool
-    is_saved: bool
-    # The round of the node that has invoked its graph. The graph can outlive that round.
-    graphs_round: int
-    graphs_number: int | None
-    # Takes the writer of custom events, and includes the tries of a RetryPolicy.
-    execute: Callable[[Callable[[Any], None]], Awaitable[Any]]
-
-    def value(self, channel: str) -> Any:
-        found = self.channels.get(channel)
-        return found.get() if found and found.is_available() else None
-
-    def replaces(self, channel: str) -> bool:
-        return isinstance(self.channels.get(channel), LastValue)
-
-    def is_untracked(self, channel: str) -> bool:
-        return isinstance(self.channels.get(channel), UntrackedValue)
-
-    def followed_edges(self) -> list[str]:
-        """Returns the declared successors to which its writes lead."""
-        targets = {_target(*write) for write in self.writes}
-        return sorted(targets.intersection(self.successors.get(self.name, ())))
-
-    def unsaved_writes(self) -> list[str]:
-        """Returns the channels whose values a checkpoint omits, wholly or in part."""
-        sent = [each.arg for name, each in self.writes if name == _SENDS]
-        omits = any(isinstance(arg, dict) and any(map(self.is_untracked, arg)) for arg in sent)
-        return (
-            sorted({name for name, _ in self.writes if self.is_untracked(name)}) + [_SENDS] * omits
-        )
-
-    def place(self) -> dict[str, str]:
-        return {
-            "thread_id": self.thread,
-            "checkpoint_ns": self.namespace,
-            "checkpoint_id": self.checkpoint_id,
-        }
-
-
-class Call(NamedTuple):
-    """What tells a node's call of a task, subgraph or tool from its others."""
-
-    kind: str
-    name: object
-    input: Any
-    caller: object
-    # Its code, and the other objects from which that can learn what it works on.
-    captured: tuple[Any, ...]
-    context: Any = None
-    nodes: Sequence[str] = ()
-    traits: list[Any] | None = None
-    thread: str = ""
-
-
-class Host(Protocol):
-    async def run(self, task: Task) -> Any: ...
-    async def run_tool(
-        self, call: Any, described: Call, execute: Callable[[], Awaitable[Any]]
-    ) -> Any: ...
-    def call(self, call: Call, start: Callable[[int], Any], is_async: bool) -> Any: ...
-    def round(self) -> int: ...
-    def start_subgraph(self, call: Call) -> int: ...
-    def start_foreign_graph(self, call: Call) -> int | None: ...
-    async def hold_subgraph(self, number: int, lifetime: ExitStack) -> None: ...
-    def inspect(self, thread: str) -> None: ...
-    def reject_removed(self, thread: str, part: str) -> None: ...
-    def channels(self, config: RunnableConfig, declared: Any) -> Any: ...
-    def interrupt(self, plain: Callable[..., Any], value: Any, response_schema: Any) -> Any: ...
 
 
 host: ContextVar[Host | None] = ContextVar("caxton_graph", default=None)
@@ -159,6 +66,8 @@ def install() -> None:
         plain: Any = interrupt
         if plain.__kwdefaults__.keys() != {"response_schema"}:
             raise AttributeError("interrupt has other parameters")
+        if "migrate_checkpoint" not in signature(loops.PregelLoop.__init__).parameters:
+            raise AttributeError("a graph's loop has other parameters")
     except (ImportError, AttributeError) as error:
         raise ImportError(
             f"serve_graph does not support LangGraph {version('langgraph')}. "
@@ -306,7 +215,7 @@ def _tick(served: Host, plain: Any, loop: Any) -> Any:
     is_first, loop._caxton_ticked = not hasattr(loop, "_caxton_ticked"), True
     if is_first and loop.checkpoint_metadata.get("source") != "input":
         values = loop.checkpoint["channel_values"]
-        sent = [(_SENDS, each) for each in values.get(_SENDS, ())]
+        sent = [(SENDS, each) for each in values.get(SENDS, ())]
         pending = [each[1:] for each in loop.checkpoint_pending_writes]
         for write in (*values.items(), *sent, *pending):
             if part := _removed_part(loop, *write):
@@ -315,18 +224,12 @@ def _tick(served: Host, plain: Any, loop: Any) -> Any:
 
 
 def _removed_part(loop: Any, channel: str, value: Any) -> str:
-    if channel.startswith(_JOIN) and channel not in loop.channels:
+    if channel.startswith(JOIN) and channel not in loop.channels:
         # A deferred join also stores whether it has finished.
         arrived = value[0] if isinstance(value, tuple | list) else value
-        return f"join '{channel.removeprefix(_JOIN)}'" if arrived else ""
-    node = _target(channel, value)
+        return f"join '{channel.removeprefix(JOIN)}'" if arrived else ""
+    node = target(channel, value)
     return f"node '{node}'" if node and node not in loop.nodes else ""
-
-
-def _target(channel: str, value: Any) -> str:
-    if channel == _SENDS:
-        return str(getattr(value, "node", ""))
-    return channel.removeprefix(_TRIGGER) if channel.startswith(_TRIGGER) else ""
 
 
 def _forward(value: Any, *, response_schema: Any, _hook: Any) -> Any:
@@ -374,8 +277,8 @@ async def _run(
         result = await plain(task, *args, configurable=changes, **options)
         # LangGraph would save and then ignore these, which would look like a removed node.
         for index, each in reversed([*enumerate(task.writes)]):
-            if target := _removed_part(loop, *each):
-                log.warning("the graph has no %s to go to", target)
+            if part := _removed_part(loop, *each):
+                log.warning("the graph has no %s to go to", part)
                 del task.writes[index]
         return result
 
@@ -426,37 +329,3 @@ def subgraph_number(namespace: str) -> int:
 def take_input(config: RunnableConfig) -> None:
     """Keeps a subgraph from resuming its last checkpoint just because its parent resumes."""
     config["configurable"].pop("__pregel_resuming", None)
-
-
-async def state(declared: Any, saver: Any, saved: Any) -> dict[str, Any]:
-    """Returns the declared fields at a checkpoint, without its pending writes."""
-    channels, _ = await import_module("langgraph.pregel._checkpoint").achannels_from_checkpoint(
-        declared, saved.checkpoint, saver=saver, config=saved.config
-    )
-    fields = state_writes(list(channels.items()))
-    return {name: each.get() for name, each in fields if each.is_available() and name != "__end__"}
-
-
-def is_delta(channel: Any) -> bool:
-    return isinstance(channel, DeltaChannel)
-
-
-def snapshot(value: Any) -> Any:
-    return import_module("langgraph.checkpoint.serde.types")._DeltaSnapshot(value)
-
-
-def lasting(channels: dict[str, Any]) -> dict[str, Any]:
-    """Returns the channels that carry state from one turn to the next."""
-    names = {name for name, _ in state_writes([*channels.items()])} - {"__end__"} | {"__previous__"}
-    return {n: c for n, c in channels.items() if n in names and not isinstance(c, EphemeralValue)}
-
-
-def has_next_nodes(checkpoint: Checkpoint) -> bool:
-    values = checkpoint["channel_values"]
-    return bool(values.get(_SENDS)) or any(c.startswith("branch:") for c in values)
-
-
-def state_writes(writes: Sequence[tuple[str, Any]]) -> list[tuple[str, Any]]:
-    """Omits the writes that only steer the graph."""
-    values = (RETURN, "__root__", "__end__")
-    return [w for w in writes if w[0] in values or not w[0].startswith(("__", "branch:", "join:"))]

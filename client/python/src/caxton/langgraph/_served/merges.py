@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 from langchain_core.messages import BaseMessage
 from langgraph.channels import AnyValue, LastValue
 
-from caxton.langgraph._served import hooks
+from caxton.langgraph._served.channels import is_delta
 from caxton.langgraph._served.identity import canonical
 
 ABSENT: Any = object()
@@ -123,7 +123,7 @@ def _reduce(channel: Any, value: Any, updates: list[list[Any]]) -> Any:
         channel = channel.from_checkpoint(deepcopy(value))
         for step in filter(None, updates):
             channel.update(deepcopy(step))
-        return channel.get() if hooks.is_delta(channel) else channel.checkpoint()
+        return channel.get() if is_delta(channel) else channel.checkpoint()
     except Exception:
         return ABSENT
 

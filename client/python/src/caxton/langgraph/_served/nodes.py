@@ -29,7 +29,8 @@ from caxton._engine.thread_hooks import starter
 from caxton._engine.variables import callers_variables
 from caxton.langgraph._served import items
 from caxton.langgraph._served.calls import Calls
-from caxton.langgraph._served.hooks import Call, Task, subgraph_number
+from caxton.langgraph._served.hooks import subgraph_number
+from caxton.langgraph._served.host import Call, Task
 from caxton.langgraph._served.identity import fingerprint, lasting_parts, outline
 from caxton.langgraph._served.loops import Variables
 from caxton.langgraph._served.slots import Slot

@@ -9,12 +9,13 @@ from typing import Any, NamedTuple
 from langchain_core.messages import BaseMessage, RemoveMessage
 
 from caxton._runtime import Job, start_io
-from caxton.langgraph._served import hooks
+from caxton.langgraph._served.channels import INTERRUPT, is_delta, read_state
+from caxton.langgraph._served.host import Task
 from caxton.langgraph._served.identity import fingerprint
 from caxton.langgraph.saver import CaxtonSaver
 
 Writes = list[tuple[str, Any]]
-_NO_RESULTS = (hooks.INTERRUPT, "__error", "__caxton")
+_NO_RESULTS = (INTERRUPT, "__error", "__caxton")
 _STEPS_MAX = 32
 
 
@@ -29,7 +30,7 @@ class SavedWrites:
         # The nodes of a fan-out share a checkpoint, which has the writes of all of them.
         self._steps: dict[str, Job[_Step]] = {}
 
-    async def read(self, place: dict[str, Any], task: hooks.Task) -> tuple[Writes, set[str]]:
+    async def read(self, place: dict[str, Any], task: Task) -> tuple[Writes, set[str]]:
         """Also returns the channels whose writes may not fit, because the input has changed."""
         with self._lock:
             if not (loading := self._steps.get(id := place["checkpoint_id"])):
@@ -37,7 +38,11 @@ class SavedWrites:
                 if len(self._steps) > _STEPS_MAX:
                     del self._steps[next(iter(self._steps))]
         await loading.wait()
-        given, writes = loading.result()
+        try:
+            given, writes = loading.result()
+        except Exception:
+            self._steps.pop(id, None)  # A retry loads it again.
+            raise
         fitted, doubtful = [], set()
         for channel, value in writes.get(place["task_id"], ()):
             # Later nodes may change the value, and another retry needs it again.
@@ -59,8 +64,8 @@ class SavedWrites:
         for task_id, channel, value in saved.pending_writes or ():
             if not channel.startswith(_NO_RESULTS):
                 writes[task_id].append((channel, value))
-        deltas = {name: each for name, each in channels.items() if hooks.is_delta(each)}
-        rebuilt = await hooks.state(deltas, self._saver, saved) if deltas else {}
+        deltas = {name: each for name, each in channels.items() if is_delta(each)}
+        rebuilt = await read_state(deltas, self._saver, saved) if deltas else {}
         return _Step(saved.checkpoint["channel_values"] | rebuilt, writes)
 
 

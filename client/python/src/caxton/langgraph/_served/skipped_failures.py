@@ -26,9 +26,9 @@ class SkippedFailures:
 
     def keep_effect(self, node: Node, operation: Operation) -> None:
         key, failures = operation.key, self._live.history.failures
-        if key in failures and not operation.scope.owner and self._is_unseen(node, key):
-            if operation.rounds > 1 and (follower := self._follower(failures[key])):
-                keep_failure(self._live, key, follower)
+        is_retry = key in failures and operation.rounds > 1 and not operation.scope.owner
+        if is_retry and self._is_unseen(node, key) and (follower := self._follower(failures[key])):
+            keep_failure(self._live, key, follower)
 
     async def note_caught(self, node: Node) -> None:
         """Call this when a node has finished, because its own notes then end."""

@@ -16,7 +16,8 @@ from pydantic_core import to_json
 
 from caxton._engine.invocation import Invocation
 from caxton._engine.keys import KeySpace
-from caxton.langgraph._served import hooks
+from caxton.langgraph._served.channels import state_writes
+from caxton.langgraph._served.host import Task
 from caxton.langgraph._served.nodes import Node, current_node
 
 
@@ -46,7 +47,7 @@ class Streams(BaseCallbackHandler):
             space = self._live.key_space() if caller else node.round()
             self._live.output.write(space, _line("custom", node, value))
 
-    def update(self, node: Node, task: hooks.Task) -> None:
+    def update(self, node: Node, task: Task) -> None:
         if self._has_tokens_of(node) and not self._has_streamed(node) and not node.calls.slots:
             # A node or a middleware has written these replies itself.
             fields = (
@@ -55,11 +56,11 @@ class Streams(BaseCallbackHandler):
                 else getattr(task.input, "__dict__", {0: task.input})
             )
             given = {each.id or id(each) for each in _replies(fields.values())}
-            for reply in _replies(value for _, value in hooks.state_writes(task.writes)):
+            for reply in _replies(value for _, value in state_writes(task.writes)):
                 if (reply.id or id(reply)) not in given and not task.is_call:
                     self._write(_Response(node, node.round(), 0), reply)
         if "updates" in self._modes:
-            writes = hooks.state_writes(task.writes)
+            writes = state_writes(task.writes)
             update: Any = dict(writes) or None
             if update and len(update) < len(writes):
                 update = [{channel: value} for channel, value in writes]

@@ -9,8 +9,9 @@ from langgraph.constants import END
 
 from caxton._protocol import pb
 from caxton.errors import FinalFailure
-from caxton.langgraph._served import decisions, hooks
+from caxton.langgraph._served import decisions
 from caxton.langgraph._served.checkpoints import Marks
+from caxton.langgraph._served.host import Task
 from caxton.langgraph._served.identity import fingerprint
 from caxton.langgraph._served.nodes import Node
 from caxton.langgraph._served.saved_writes import SavedWrites, Writes
@@ -51,7 +52,7 @@ class Timeline:
                 f"this fork would repeat finished nodes. Fork from '{_GAPS}' or an earlier entry"
             )
 
-    async def record(self, node: Node, task: hooks.Task, seconds: float) -> None:
+    async def record(self, node: Node, task: Task, seconds: float) -> None:
         live, key = self._live, _key(node)
         with live.lock:
             earlier = self.places.get(key)
@@ -91,7 +92,7 @@ class Timeline:
         if written:
             await written.wait_or(live.scheduler.closed)
 
-    def check_edges(self, task: hooks.Task) -> None:
+    def check_edges(self, task: Task) -> None:
         """Parallel nodes that lead to one successor must not finish on different versions."""
         own = task.successors.get(task.name, set())
         for source, target in sorted(followed := self._edges.get(task.checkpoint_id, set())):
@@ -114,7 +115,7 @@ class Timeline:
     def has_inherited_calls(self, node: Node) -> bool:
         return node.key[:12] in self._inherited_callers
 
-    async def inherited(self, node: Node, task: hooks.Task) -> tuple[Writes, set[str]]:
+    async def inherited(self, node: Node, task: Task) -> tuple[Writes, set[str]]:
         """Returns the writes of a node that had finished before a fork, or led to an effect.
 
         Also returns the channels for which the node must run again.

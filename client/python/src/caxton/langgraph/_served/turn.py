@@ -9,9 +9,9 @@ from langgraph.pregel import Pregel
 from langgraph.types import Interrupt
 
 from caxton.errors import FinalFailure
-from caxton.langgraph._served import hooks
 from caxton.langgraph._served.answers import Answers
 from caxton.langgraph._served.branches import DELETED, Branch
+from caxton.langgraph._served.channels import is_delta
 from caxton.langgraph._served.checkpoints import INVOCATION, Marks, last_metadata, marking, refusal
 from caxton.langgraph._served.execution import Execution
 from caxton.langgraph._served.request import Request
@@ -39,7 +39,7 @@ class Turn:
             self._marks = Marks(run, run.id, run.id, is_fork=True, saver=saver)
         else:
             self._marks = Marks(run, ids["thread"], ids["invocation"], is_fork=False, saver=saver)
-        self._marks.deltas = {n: c for n, c in graph.channels.items() if hooks.is_delta(c)}
+        self._marks.deltas = {n: c for n, c in graph.channels.items() if is_delta(c)}
         self._graph = graph.copy({"checkpointer": marking(saver, self._marks)})
         self._timeline, self._streams = Timeline(self._marks), Streams(run._live, request.stream)
         self._restarts, self._has_run = Restarts(run), has_run

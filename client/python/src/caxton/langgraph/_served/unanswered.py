@@ -8,17 +8,17 @@ from uuid import uuid4
 from langchain_core.messages import AIMessage, ToolMessage
 from langgraph.checkpoint.base import CheckpointTuple
 
-from caxton.langgraph._served import hooks
+from caxton.langgraph._served.channels import has_next_nodes, state_writes
 
 _UNKNOWN = "The turn was stopped before this call returned. It may or may not have taken effect."
 
 
 def close_tool_calls(saved: CheckpointTuple, next_input: bytes) -> list[str]:
     """Appends the missing results to the checkpoint's message lists, and names those it changed."""
-    if not hooks.has_next_nodes(saved.checkpoint):
+    if not has_next_nodes(saved.checkpoint):
         return []
     values, changed = saved.checkpoint["channel_values"], []
-    for channel, messages in hooks.state_writes(list(values.items())):
+    for channel, messages in state_writes(list(values.items())):
         if not isinstance(messages, list):
             continue
         answered = set()
@@ -52,7 +52,7 @@ def _saved_results(saved: CheckpointTuple, channel: str) -> dict[str, ToolMessag
     """Omits tools that also changed other fields, because new input discards those changes."""
     tasks: dict[str, list[tuple[str, Any]]] = defaultdict(list)
     for task_id, name, value in saved.pending_writes or ():
-        tasks[task_id] += hooks.state_writes([(name, value)])
+        tasks[task_id] += state_writes([(name, value)])
     return {
         message.tool_call_id: message
         for writes in tasks.values()
