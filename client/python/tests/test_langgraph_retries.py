@@ -1,6 +1,7 @@
 """A node that runs again, for a RetryPolicy or after an interrupt, makes each payment once."""
 
 import asyncio
+import itertools
 import threading
 from concurrent.futures import ThreadPoolExecutor
 
@@ -348,11 +349,14 @@ def test_a_retry_pays_no_amount_that_was_planned_after_the_approval(app, way):
     assert pay.calls == ([10] if way == "subgraph" else [])
 
 
-def test_a_retry_asks_again_if_a_message_has_changed(app):
+@pytest.mark.parametrize("notifies", [False, True])
+def test_a_retry_asks_again_if_a_message_has_changed(app, notifies):
     pay, drafts = Provider("first"), ["second", "second", "first", "first"]
 
     @task
     async def approve(draft):
+        if notifies:
+            await Provider()("notice")
         return interrupt("Send the draft?")
 
     async def node(state):
@@ -365,6 +369,28 @@ def test_a_retry_asks_again_if_a_message_has_changed(app):
         answer(run := served.submit_sync({"items": []}), "yes")
         answer(run, "no")
         run.result_sync(30)
+    assert pay.calls == []
+
+
+def test_a_task_whose_input_changes_in_each_retry_is_not_asked_about_endlessly(app):
+    pay, drafts = Provider("mail"), itertools.count()
+
+    @task
+    async def approve(draft):
+        return interrupt("Send the draft?")
+
+    async def node(state):
+        await approve(next(drafts))
+        await pay("mail")
+
+    graph = StateGraph(State).add_node("n", node, retry_policy=RETRY).add_edge(START, "n")
+    served = serve_graph(app, graph.compile(), name="g", attempts=1)
+    with app.worker():
+        run = served.submit_sync({"items": []})
+        for _ in range(3):
+            answer(run, "yes")
+        with pytest.raises(RunFailed, match="another input in each retry"):
+            run.result_sync(30)
     assert pay.calls == []
 
 

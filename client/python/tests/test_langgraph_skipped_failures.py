@@ -1,6 +1,8 @@
 """A retry after a restart knows the failures inside the tasks and subgraphs that had finished."""
 
+import asyncio
 import random
+from contextlib import suppress
 
 import pytest
 from langgraph.func import task
@@ -56,7 +58,8 @@ def test_a_retry_keeps_a_failure_whose_fallback_paid_before_a_restart(app, seed)
     ways = [*rng.choices([*WAYS, "tool"], k=rng.randrange(2)), rng.choice(WAYS)]
     rng.shuffle(ways)
     failing, questions = rng.choice(["effect", *WAYS]), rng.randint(1, 2)
-    print(f"seed {seed}: {failing} in {ways}, {questions} questions")
+    raises = "tool" not in ways and rng.random() < 0.5
+    print(f"seed {seed}: {failing} in {ways}, {questions} questions, raises: {raises}")
     pay = Provider(*["ship-0"] * rng.randint(1, 2), "ship-1")
     primary = card(pay, failing)
 
@@ -65,9 +68,12 @@ def test_a_retry_keeps_a_failure_whose_fallback_paid_before_a_restart(app, seed)
             await primary()
         except (EffectFailed, ValueError):
             await pay("bank")
+        if raises:
+            raise KeyError("no receipt")
 
     async def node(state):
-        await nested(ways, charge)()
+        with suppress(KeyError):
+            await nested(ways, charge)()
         for number in range(questions):
             interrupt(f"Ship {number}?")
             await pay(f"ship-{number}")
@@ -121,3 +127,29 @@ def test_a_retry_keeps_the_undo_of_a_task_that_failed_before_a_restart(app):
 
     finish(app, node)
     assert pay.calls == ["undo", "mail"]
+
+
+@pytest.mark.parametrize("way", WAYS)
+def test_a_fallback_that_pays_only_in_a_retry_keeps_the_failure(app, way):
+    pay, failures = Provider("wallet", "mail", *["notice"] * 9), [ValueError(), ValueError()]
+
+    async def primary():
+        if failures:
+            raise failures.pop()
+        await pay("card")
+
+    async def backup():
+        calls = pay("wallet", 0.1), pay("notice", 0.2)
+        if error := (await asyncio.gather(*calls, return_exceptions=True))[0]:
+            raise error
+
+    async def node(state):
+        try:
+            await as_unit(way, primary)
+        except ValueError:
+            await as_unit(way, backup)
+        interrupt("Mail?")
+        await pay("mail")
+
+    finish(app, node)
+    assert pay.calls == ["wallet", "mail"]

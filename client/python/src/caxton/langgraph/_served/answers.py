@@ -77,6 +77,15 @@ class Answers:
         own = [each for each in answered if each not in ignored]
         return any(each not in node.round().used_answers for each in own[-1:])
 
+    def check_input_changes(self, node: Node) -> None:
+        """Each answer starts the retries again, so the person could be asked endlessly."""
+        if node.owner.input_changes >= _CHANGES_MAX:
+            raise self._reject(
+                node,
+                "gets another input in each retry, so no answer to its interrupt() lasts. "
+                "Compute the input in an earlier node or a step",
+            )
+
     def take(self, node: Node, visit: str, value: Any, schema: Any) -> Any:
         """Implements `interrupt`."""
         if not node.is_saved:

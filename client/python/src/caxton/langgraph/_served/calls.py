@@ -7,7 +7,7 @@ the node runs again. It also forgets finished tools and handled failures.
 import sys
 import threading
 from collections import Counter, defaultdict
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Container
 from itertools import dropwhile
 from typing import Any
 
@@ -40,6 +40,10 @@ _PLACES = ("call/", "variables/", "traits/", _INNER)
 def places_in(notes: Notes) -> Notes:
     """Returns the notes that give calls their keys, without any of their progress."""
     return {key: value for key, value in notes.items() if key.startswith(_PLACES)}
+
+
+def causes(fatal: BaseException) -> tuple[object, ...]:
+    return fatal, fatal.__cause__, *getattr(fatal, "exceptions", ())
 
 
 class Calls:
@@ -262,13 +266,13 @@ class Calls:
         self.failed(kind, number, error)
         self.note(f"failure/{kind}/{number}", [describe(error), _failures.record(error)])
 
-    def note_effect(self, key: str) -> None:
+    def note_effect(self, key: str, running: Container[str]) -> None:
         """A later execution may skip the fallback of a kept failure, and so not see its effect."""
         history = self._history
         for failure in filter(self.notes.get, list(self._errors)):
             with self._lock:
                 keys = self.notes.get(f"effects/{failure}", [])
-                keys = [each for each in keys if each not in history.failures]
+                keys = [each for each in keys if each not in history.failures or each in running]
                 if not any(map(history.settled, keys)) and len(keys) < _EFFECTS_MAX:
                     self.note(f"effects/{failure}", [*keys, key])
             self.start_flush()
@@ -279,9 +283,9 @@ class Calls:
 
     def release_failures(self, fatal: BaseException) -> None:
         """Lets the next attempt retry the call whose failure has ended the node, and later ones."""
-        causes, found = (fatal, fatal.__cause__, *getattr(fatal, "exceptions", ())), False
+        found = False
         for key, error in list(self._errors.items()):
-            if (found := found or error in causes) and self.notes.get(key):
+            if (found := found or error in causes(fatal)) and self.notes.get(key):
                 self.note(key, None)
 
     def kept_failure(self, kind: str, number: int) -> BaseException | None:

@@ -118,7 +118,10 @@ class Execution:
         if (node := current_node.get()).is_foreign:
             return plain(value, response_schema=response_schema)
         node.owner.calls.keep_failures()
-        answer = self._answers.take(node, self._timeline.visit(node.owner), value, response_schema)
+        visit = self._timeline.visit(node.owner)
+        self._answers.check_input_changes(node)
+        answer = self._answers.take(node, visit, value, response_schema)
+        node.owner.has_answer = True
         decisions.note_answer(node)
         return answer
 
@@ -146,7 +149,7 @@ class Execution:
             self._skipped.keep_effect(node, operation)
             node.owner.calls.keep_failures()
             for each in node.lineage():
-                each.owner.calls.note_effect(operation.key)
+                each.owner.calls.note_effect(operation.key, self._live.scheduler.operations)
             node.owner.calls.start_flush()
 
     def call(self, call: Call, start: Callable[[int], Any], is_async: bool) -> Any:
@@ -415,6 +418,7 @@ class Execution:
                 await draining.let_calls_finish(self._live, node)
             node.calls.release_failures(error)
             if not self._live.root.closed:
+                await self._skipped.note_caught(node, error)
                 await node.calls.flush()
             raise
 

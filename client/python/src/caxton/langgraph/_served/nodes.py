@@ -83,6 +83,8 @@ class Node:
         self._subject: Any = None
         self.input: Any = None
         self.input_digest = ""
+        # How often retries have changed its input after it had got an answer to an interrupt.
+        self.input_changes = 0
         self._purpose = self.call_id = ""
         # A retry of the parent is a new round for this node too.
         self.first_round = 1
@@ -105,7 +107,7 @@ class Node:
         self._turns: dict[int, tuple[str, int]] = {}
         self.is_saved = True
         self.has_failed = self.has_response = self.tool_has_failed = False
-        self.has_unrecorded_call = False
+        self.has_unrecorded_call = self.has_answer = False
         self.tool_count = self.ended_children = 0
         # Its model calls that wait for a spending cap.
         self.cap_waits: set[Operation] = set()

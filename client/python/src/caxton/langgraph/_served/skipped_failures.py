@@ -11,6 +11,7 @@ from caxton._engine.places import current_branch
 from caxton._engine.scope import Operation
 from caxton._log import describe
 from caxton.errors import OperationFailed
+from caxton.langgraph._served.calls import causes
 from caxton.langgraph._served.decisions import has_acted
 from caxton.langgraph._served.identity import fingerprint
 from caxton.langgraph._served.nodes import Node
@@ -30,8 +31,8 @@ class SkippedFailures:
         if is_retry and self._is_unseen(node, key) and (follower := self._follower(failures[key])):
             keep_failure(self._live, key, follower)
 
-    async def note_caught(self, node: Node) -> None:
-        """Call this when a node has finished, because its own notes then end."""
+    async def note_caught(self, node: Node, fatal: BaseException | None = None) -> None:
+        """Call this when a node has ended, because no later execution reads its own notes."""
         calls, outer = node.calls, node.outermost_calls()
         if calls is outer:
             return
@@ -40,6 +41,8 @@ class SkippedFailures:
             error, earlier = calls.error(kind, number), outer.inner[self._owner].get(_name(slot))
             if error is not None and not isinstance(error, OperationFailed):
                 is_followed = calls.is_followed(kind, number, lambda k: has_acted(self._live, k))
+                if fatal is not None and error in causes(fatal) and not is_followed:
+                    continue
                 # A retry that has kept the failure ends after the effects that followed it.
                 outcome = 0 if is_followed else earlier[2] if earlier else self._live.history.seen
                 caught[_name(slot)] = [describe(error), _failures.record(error), outcome]

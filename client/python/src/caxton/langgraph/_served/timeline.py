@@ -65,10 +65,9 @@ class Timeline:
             if callers := [each.key[:12] for each in node.lineage()[1:]]:
                 place["callers"] = callers
             if node.input_digest:
-                # Once it has made the approved call, another input only replays that.
-                has_acted = any(decisions.has_acted(live, each) for each in node.round().keys)
-                digest = "" if has_acted else node.input_digest
-                place["visit"] = _outermost(node), digest, self.visit(node)
+                visit = self.visit(node)
+                changes = node.input_changes if node.has_answer else 0
+                place["visit"] = _outermost(node), node.input_digest, visit, changes
             place["at"] = [each.position for each in node.lineage() if each.position]
             if targets := task.followed_edges():
                 place["edges"] = [(task.name, target) for target in targets]
@@ -106,9 +105,11 @@ class Timeline:
         place = self.places.get(_key(node))
         if node.parent and node.parent.parent:
             node.input_digest = node.input_digest or fingerprint(node.input)[:16]
-            outermost, digest, visit = (place or {}).get("visit", ("", "", ""))
-            if outermost == _outermost(node) and digest in ("", node.input_digest):
-                return str(visit)  # A retry with the same input keeps the approvals.
+            outermost, digest, visit, changes = (*(place or {}).get("visit", ("", "", "")), 0)[:4]
+            if outermost == _outermost(node):
+                node.input_changes = changes + (digest != node.input_digest)
+                if digest == node.input_digest:
+                    return str(visit)  # A retry with the same input keeps the approvals.
         is_repeat = place and (place["task_id"] != node.task_id or "is_repeat" in place)
         return node.task_id if is_repeat else ""
 
