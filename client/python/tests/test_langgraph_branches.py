@@ -71,6 +71,23 @@ def test_an_agent_keeps_its_finished_calls(app, kind):
     assert (sent, text) == ([1], "Let me see. All done.")
 
 
+def test_the_call_limits_of_a_thread_count_both_turns(app):
+    fail = fail_once(FinalFailure("no"))
+
+    def work(healthy: bool) -> str:
+        """Works."""
+        return "worked" if healthy else str(fail())
+
+    limits = [ModelCallLimitMiddleware(thread_limit=9), ToolCallLimitMiddleware(thread_limit=9)]
+    graph = create_agent(ScriptedChat(), [work], middleware=limits)
+    overtaken(app, graph, *(calling(("work", {"healthy": each})) for each in (False, True)))
+    state = graph.checkpointer.get(THREAD)["channel_values"]
+    assert (state["thread_model_call_count"], [*state["thread_tool_call_count"].values()]) == (
+        4,
+        [2],
+    )
+
+
 class Order(TypedDict):
     name: str
     receipt: str

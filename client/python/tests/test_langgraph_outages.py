@@ -10,10 +10,12 @@ from contextlib import contextmanager, nullcontext
 import pytest
 from langchain.agents import create_agent
 from langchain_core.messages import AIMessage
+from langgraph.graph import StateGraph
 from langgraph.prebuilt import ToolNode
+from langgraph.types import Send
 from replays import replay
 from scripted_chat import ScriptedChat, calling
-from test_langgraph_serving import parallel
+from test_langgraph_serving import State, parallel
 from waiting import until_async
 
 from caxton import EffectFailed, FinalFailure, RunFailed, current_run
@@ -65,6 +67,41 @@ def test_each_node_pays_once_after_an_outage(app, seed):
             handle.resume_sync(retry=re.findall(r"'(\S+)' failed", str(kept)))
             handle.result_sync(30)
     assert sorted(paid) == [*names]
+
+
+@pytest.mark.parametrize(
+    "seed", [0, 1, *(pytest.param(n, marks=pytest.mark.long) for n in range(2, 24))]
+)
+def test_one_resume_repairs_a_fan_out(app, seed):
+    rng, paid = random.Random(seed), []
+    width, limit = rng.choice([3, 30, 100]), rng.choice([None, 1, 2])
+    down = set(rng.sample(range(width), 1 + rng.randrange(width // 3)))
+    print(f"seed {seed}: {len(down)} of {width} fail, max_concurrency {limit}")
+
+    def send(call, item):
+        if item in down:
+            raise ConnectionRefusedError
+        paid.append(item)
+
+    def pay(item):
+        current_run().sync.effect("pay", send, item)
+
+    async def pay_async(item):
+        await current_run().effect("pay", send, item)
+
+    graph = StateGraph(State).add_node("pay", pay_async if seed % 2 else pay)
+    graph.set_conditional_entry_point(lambda _: [Send("pay", item) for item in range(width)])
+    served = serve_graph(app, graph.compile(), name="g")
+    with app.worker():
+        handle = served.submit_sync(
+            {"items": [], "config": {"max_concurrency": limit} if limit else {}}
+        )
+        with pytest.raises(RunFailed):
+            handle.result_sync(60)
+        down.clear()
+        handle.resume_sync()
+        handle.result_sync(60)
+    assert sorted(paid) == [*range(width)]
 
 
 @pytest.mark.parametrize("falls_back", [False, True])

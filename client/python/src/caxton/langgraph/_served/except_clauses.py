@@ -3,6 +3,7 @@
 import ast
 import linecache
 import sys
+import threading
 from collections.abc import Iterator
 from functools import lru_cache
 from traceback import walk_stack, walk_tb
@@ -10,6 +11,7 @@ from types import CodeType, FrameType
 
 _FRAMEWORKS = {"langgraph", "langchain", "langchain_core", "deepagents"}
 _LIBRARIES = {"caxton", *_FRAMEWORKS, *sys.stdlib_module_names}
+_TRIES = ast.Try, ast.TryStar
 # These calls log or clean up, or count as reactions anyway.
 _PRIVATE_CALLS = {
     *("str", "repr", "int", "len", "type", "isinstance", "getattr", "print", "open", "timeout"),
@@ -17,12 +19,26 @@ _PRIVATE_CALLS = {
     *("get", "close", "aclose"),
     *("current_run", "effect", "call", "say", "sleep"),
 }
+# Python 3.11 raises SystemError if threads parse at the same time.
+_parsing = threading.RLock()
 
 
 def may_have_shared(error: BaseException) -> bool:
     """The code that still holds an error can do anything with it."""
     has_left = any(_package(frame) in _FRAMEWORKS for frame, _ in walk_tb(error.__traceback__))
     return not has_left or has_shared(error)
+
+
+def passes_errors_on() -> bool:
+    """Whether an error that is raised here reaches the framework without meeting a clause."""
+    for frame, line in walk_stack(sys._getframe()):
+        if (package := _package(frame)) in _FRAMEWORKS:
+            return True
+        if package not in _LIBRARIES:
+            around = _statements_around(frame.f_code, line)
+            if _shares(frame.f_code, line) or any(isinstance(s, _TRIES) for s in around):
+                break
+    return False
 
 
 def has_shared(error: BaseException) -> bool:
@@ -41,9 +57,7 @@ def is_cleaning_up() -> bool:
         if package in _LIBRARIES:
             continue
         if frame.f_code.co_name in ("__exit__", "__aexit__") or any(
-            isinstance(each, ast.Try | ast.TryStar)
-            and each.finalbody
-            and each.finalbody[0].lineno <= line
+            isinstance(each, _TRIES) and each.finalbody and each.finalbody[0].lineno <= line
             for each in _statements_around(frame.f_code, line)
         ):
             return True
@@ -79,7 +93,7 @@ def _shares(code: CodeType, line: int) -> bool:
     own = {*code.co_varnames, *code.co_cellvars}
     clauses: list[ast.AST] = []
     for block in around:
-        if isinstance(block, ast.Try | ast.TryStar):
+        if isinstance(block, _TRIES):
             clauses += *block.handlers, *block.finalbody
         elif isinstance(block, ast.With | ast.AsyncWith):
             clauses += block.items
@@ -91,8 +105,9 @@ def _shares(code: CodeType, line: int) -> bool:
 @lru_cache(16)
 def _parse(file: str) -> ast.Module | None:
     try:
-        return ast.parse(source) if (source := "".join(linecache.getlines(file))) else None
-    except SyntaxError:
+        with _parsing:
+            return ast.parse(source) if (source := "".join(linecache.getlines(file))) else None
+    except (SyntaxError, SystemError):
         return None
 
 

@@ -88,7 +88,7 @@ class Execution:
         return draining.any_works(self._live, self._root.leaves())
 
     def failed(self, error: OperationFailed) -> None:
-        self._failures.raised[error.key] = error
+        self._failures.note(error)
 
     def began(self, key: str) -> None:
         if (node := calling_node()) and node.parent:
@@ -335,6 +335,7 @@ class Execution:
     def _running(self, parent: Node, node: Node) -> Iterator[None]:
         callers_round = parent.round()
         parent.children.add(node)
+        self._failures.steps[node.prefix] = node.steps
         if node.requests:
             self._failures.requests[node.prefix] = node.requests
         own, pool = current_node.set(node), own_executor.set(self._pool)

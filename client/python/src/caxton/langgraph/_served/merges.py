@@ -15,7 +15,7 @@ from caxton.langgraph._served.identity import canonical
 ABSENT: Any = object()
 _SUMMARY = "_summarization_event"
 # Users cannot add a reducer to these.
-_LIBRARY_COUNTERS = ("thread_model_call_count",)
+_LIBRARY_COUNTERS = ("thread_model_call_count", "thread_tool_call_count")
 
 
 class Sides(NamedTuple):
@@ -42,6 +42,8 @@ def merge(
     if later is ABSENT or (same(later, base) and not later_writes):
         return own
     if isinstance(channel, LastValue | AnyValue):
+        if name in _LIBRARY_COUNTERS and (total := _sum(base, later, own)) is not ABSENT:
+            return total
         if same(later, base) and not any(same(each, later) for each in later_writes):
             return own
         if not same(later, own):
@@ -84,6 +86,17 @@ def merge(
         for key in dicts[1] | reduced
     }
     return {key: value for key, value in chosen.items() if value is not ABSENT}
+
+
+def _sum(base: Any, later: Any, own: Any) -> Any:
+    """Adds the turn's counts to the thread's. Returns ABSENT if these are not counts."""
+    if type(later) is type(own) is int:
+        return later + own - (base if type(base) is int else 0)
+    if type(later) is type(own) is dict:
+        sides = base if type(base) is dict else {}, later, own
+        totals = {key: _sum(*(each.get(key, 0) for each in sides)) for key in later | own}
+        return ABSENT if ABSENT in totals.values() else totals
+    return ABSENT
 
 
 def both_grew(name: str, channel: Any, sides: Sides, updates: list[list[Any]]) -> bool:

@@ -77,6 +77,8 @@ class Node:
         self.namespace = ""
         # For each group of parallel tool calls around it, the key of the one that it is part of.
         self.requests: dict[object, str] = parent.requests if parent else {}
+        # For each step around it, by checkpoint, the key of the node that it is part of.
+        self.steps: dict[object, str] = parent.steps if parent else {}
         # The graph's node to which a tool call belongs.
         self.owner = self
         # The argument of its Send, or its tool call.
@@ -227,6 +229,7 @@ class Node:
         if not task.is_call and not task.name.startswith("__"):
             call, step = turn or ("", step)
             node.position = [task.checkpoint_id[-8:], call, step, task.name]
+            node.steps = self.steps | {task.checkpoint_id: node.key}
         node._in_try = slot not in self._middleware_calls if slot else not self._is_in_middleware()
         node.input = task.input
         node.namespace = task.id if task.is_call else task.namespace

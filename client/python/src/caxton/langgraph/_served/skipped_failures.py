@@ -67,9 +67,9 @@ class SkippedFailures:
         return not (wait := timeouts.waits.get(key)) or wait.branch.root() is not branch.root()
 
     def _follower(self, outcome: int) -> str:
-        """Returns an effect or child that began after that outcome. Its node is not known."""
+        """Returns an effect or child of any node that had not ended before that outcome."""
         for entry in reversed(list(self._live.history.entries.values())):
-            is_later = (entry.origin.turn or entry.outcome) > outcome
+            is_later = entry.outcome > outcome or not entry.outcome
             if is_later and entry.kind in ACTING_KINDS and has_acted(self._live, entry.key):
                 return str(entry.key)
         return ""
