@@ -5,14 +5,15 @@ import logging
 import random
 import re
 import time
-from contextlib import contextmanager, nullcontext
+from contextlib import contextmanager, nullcontext, suppress
 
 import pytest
 from langchain.agents import create_agent
 from langchain_core.messages import AIMessage
+from langgraph.func import task
 from langgraph.graph import StateGraph
 from langgraph.prebuilt import ToolNode
-from langgraph.types import Send
+from langgraph.types import RetryPolicy, Send
 from replays import replay
 from scripted_chat import ScriptedChat, calling
 from test_langgraph_serving import State, parallel
@@ -211,6 +212,107 @@ def test_a_sibling_that_is_told_of_a_failure_may_be_its_fallback(app, channel, a
         with pytest.raises(RunFailed):
             handle.result_sync(30)
     assert paid == ["bank"]
+
+
+class Card:
+    def __init__(self):
+        self.is_down, self.paid = True, []
+
+    async def charge(self):
+        await current_run().effect("card", self._send)
+
+    def _send(self, call):
+        if self.is_down:
+            raise ConnectionRefusedError
+        self.paid.append("card")
+
+    async def fall_back(self):
+        await current_run().effect("bank", lambda call: self.paid.append("bank"))
+
+    def assert_resume_keeps_failure(self, app, graph):
+        served = serve_graph(app, graph.compile(), name="g")
+        with app.worker():
+            with pytest.raises(RunFailed):
+                (handle := served.submit_sync({"items": []})).result_sync(30)
+            self.is_down = False
+            handle.resume_sync()
+            with pytest.raises(RunFailed):
+                handle.result_sync(30)
+        assert self.paid == ["bank"]
+
+
+def test_a_node_that_holds_the_error_of_its_task_may_tell_a_sibling(app):
+    card, told = Card(), []
+
+    async def first(state):
+        error = None
+        try:
+            await task(charge)()
+        except EffectFailed as caught:
+            error = caught
+        if error:
+            told.append(True)
+            await until_async(lambda: card.paid)
+            raise error
+
+    async def charge():
+        await card.charge()
+
+    async def second(state):
+        await until_async(lambda: told)
+        await card.fall_back()
+
+    card.assert_resume_keeps_failure(app, parallel(first=first, second=second))
+
+
+def test_a_sibling_may_have_been_told_in_an_earlier_attempt(app):
+    card, told = Card(), []
+
+    async def first(state):
+        if told:
+            await until_async(lambda: card.paid)
+            return await card.charge()
+        with suppress(EffectFailed):
+            await card.charge()
+        told.append(True)
+        raise ConnectionError
+
+    async def second(state):
+        if not told:
+            await until_async(lambda: told)
+            raise ConnectionError
+        await card.fall_back()
+
+    card.assert_resume_keeps_failure(app, parallel(first=first, second=second))
+
+
+@pytest.mark.parametrize("in_task", [False, True])
+def test_an_undo_that_pays_in_a_retry_keeps_the_failure_beside_a_sibling(app, in_task):
+    card, quotes, undos = Card(), [ConnectionError()], [ConnectionRefusedError()]
+
+    def send_undo(call):
+        if undos:
+            raise undos.pop()
+        card.paid.append("bank")
+
+    async def undo():
+        await current_run().effect("undo", send_undo)
+
+    async def buy(state):
+        try:
+            if quotes:
+                raise quotes.pop()
+            await card.charge()
+        except Exception:
+            await (task(undo) if in_task else undo)()
+            raise
+
+    async def sibling(state):
+        await until_async(lambda: card.paid)
+
+    retry = RetryPolicy(initial_interval=0.01, jitter=False, max_attempts=2, retry_on=Exception)
+    graph = parallel(sibling=sibling).add_node(buy, retry_policy=retry).set_entry_point("buy")
+    card.assert_resume_keeps_failure(app, graph)
 
 
 def test_successive_tool_nodes_are_not_parallel_in_a_replay(app):

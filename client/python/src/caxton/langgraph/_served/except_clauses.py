@@ -19,25 +19,30 @@ _PRIVATE_CALLS = {
     *("get", "close", "aclose"),
     *("current_run", "effect", "call", "say", "sleep"),
 }
-# Python 3.11 raises SystemError if threads parse at the same time.
-_parsing = threading.RLock()
+_parsing, _PARSES_MAX = threading.RLock(), 100
 
 
 def may_have_shared(error: BaseException) -> bool:
     """The code that still holds an error can do anything with it."""
-    has_left = any(_package(frame) in _FRAMEWORKS for frame, _ in walk_tb(error.__traceback__))
-    return not has_left or has_shared(error)
+    is_out = any(_package(frame) in _FRAMEWORKS for frame, _ in walk_tb(error.__traceback__))
+    return not is_out or has_shared(error)
 
 
-def passes_errors_on() -> bool:
-    """Whether an error that is raised here reaches the framework without meeting a clause."""
-    for frame, line in walk_stack(sys._getframe()):
-        if (package := _package(frame)) in _FRAMEWORKS:
-            return True
-        if package not in _LIBRARIES:
+def has_left(error: BaseException, code: CodeType) -> bool:
+    """A traceback starts at the frame that holds the error."""
+    holder, *inner = (frame.f_code for frame, _ in walk_tb(error.__traceback__))
+    return code in inner and holder is not code
+
+
+def will_leave(code: CodeType | None) -> bool:
+    """Whether an error that is raised here leaves that function without meeting a clause."""
+    for frame, line in walk_stack(sys._getframe()) if code else ():
+        if _package(frame) not in _LIBRARIES:
             around = _statements_around(frame.f_code, line)
             if _shares(frame.f_code, line) or any(isinstance(s, _TRIES) for s in around):
                 break
+        if frame.f_code is code:
+            return True
     return False
 
 
@@ -104,11 +109,17 @@ def _shares(code: CodeType, line: int) -> bool:
 
 @lru_cache(16)
 def _parse(file: str) -> ast.Module | None:
-    try:
-        with _parsing:
-            return ast.parse(source) if (source := "".join(linecache.getlines(file))) else None
-    except (SyntaxError, SystemError):
-        return None
+    source = "".join(linecache.getlines(file))
+    # Python 3.11 raises SystemError if another thread parses, as it does to print a traceback.
+    for _ in range(_PARSES_MAX):
+        try:
+            with _parsing:
+                return ast.parse(source) if source else None
+        except SyntaxError:
+            break
+        except SystemError:
+            continue
+    return None
 
 
 def _nodes(node: ast.AST) -> Iterator[ast.AST]:

@@ -335,9 +335,7 @@ class Execution:
     def _running(self, parent: Node, node: Node) -> Iterator[None]:
         callers_round = parent.round()
         parent.children.add(node)
-        self._failures.steps[node.prefix] = node.steps
-        if node.requests:
-            self._failures.requests[node.prefix] = node.requests
+        self._failures.enter(node)
         own, pool = current_node.set(node), own_executor.set(self._pool)
         tool = in_tool.set(in_tool.get() or node.owner is not node)
         try:

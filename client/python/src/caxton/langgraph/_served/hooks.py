@@ -15,7 +15,7 @@ from functools import cache, partial
 from importlib import import_module
 from importlib.metadata import version
 from inspect import signature
-from types import FunctionType
+from types import CodeType, FunctionType
 from typing import Any
 
 from langchain_core.messages import BaseMessage, HumanMessage
@@ -305,6 +305,7 @@ async def _run(
                 for each in task.path
                 if type(each) is int or (not is_call and each in loop.nodes)
             ],
+            code=_code(node.bound) if node else None,
             has_error_handler=bool(node and node.error_handler_node),
             is_call=is_call,
             is_hidden=TAG_HIDDEN in (task.config.get("tags") or ()),
@@ -314,6 +315,13 @@ async def _run(
             execute=execute,
         )
     )
+
+
+def _code(runnable: Any) -> CodeType | None:
+    function = getattr(runnable, "func", None) or getattr(runnable, "afunc", None)
+    while isinstance(function, partial):
+        function = function.func
+    return getattr(function, "__code__", None)
 
 
 def _schedule(plain: Callable[..., Any], number: int, parent: Any, _: int, call: Any) -> Any:

@@ -3,6 +3,7 @@
 from collections.abc import Awaitable, Callable, Sequence
 from contextlib import ExitStack
 from dataclasses import dataclass
+from types import CodeType
 from typing import Any, NamedTuple, Protocol
 
 from langchain_core.runnables import RunnableConfig
@@ -31,6 +32,8 @@ class Task:
     step: int
     # The indexes of its Send and the node whose error it handles, or the number of its call.
     position: list[Any]
+    # That of the node's own function, if it has one.
+    code: CodeType | None
     has_error_handler: bool
     is_call: bool
     is_hidden: bool

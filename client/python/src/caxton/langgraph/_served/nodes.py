@@ -8,12 +8,14 @@ from __future__ import annotations
 
 import asyncio
 import itertools
+import sys
 import threading
 import time
 from collections import Counter, defaultdict
 from collections.abc import Iterator
 from contextlib import suppress
 from contextvars import Context, ContextVar, copy_context
+from types import CodeType
 from typing import Any, NamedTuple
 from uuid import UUID
 
@@ -64,6 +66,17 @@ class InnerTurn(NamedTuple):
     step: int
 
 
+class Place(NamedTuple):
+    """Says which other code runs in parallel with a node."""
+
+    # For each group of parallel tool calls around it, the key of the one that it is part of.
+    requests: dict[object, str]
+    # For each step around it, by checkpoint, the key of the node that it is part of.
+    steps: dict[str, str]
+    # Its function, if it is a graph's node.
+    code: CodeType | None = None
+
+
 class Node:
     """Also stands for one call in a ToolNode. The root is the served graph itself."""
 
@@ -75,10 +88,9 @@ class Node:
         self.path: tuple[str, ...] = ()
         self.step = 0
         self.namespace = ""
-        # For each group of parallel tool calls around it, the key of the one that it is part of.
-        self.requests: dict[object, str] = parent.requests if parent else {}
-        # For each step around it, by checkpoint, the key of the node that it is part of.
-        self.steps: dict[object, str] = parent.steps if parent else {}
+        self.place: Place = parent.place._replace(code=None) if parent else Place({}, {})
+        # It has called a task, subgraph or tool while it handled an exception.
+        self.is_recovering = False
         # The graph's node to which a tool call belongs.
         self.owner = self
         # The argument of its Send, or its tool call.
@@ -181,6 +193,7 @@ class Node:
         for branch in here.branch.lineage() if here.branch and not within else ():
             branch.has_called = True
         self._round.slots.append(slot)
+        self.is_recovering |= sys.exception() is not None
         if kind == "task":
             self._task_rounds[slot.number] = self.round().rounds
         if self._is_in_middleware():
@@ -229,7 +242,8 @@ class Node:
         if not task.is_call and not task.name.startswith("__"):
             call, step = turn or ("", step)
             node.position = [task.checkpoint_id[-8:], call, step, task.name]
-            node.steps = self.steps | {task.checkpoint_id: node.key}
+            steps = self.place.steps | {task.checkpoint_id: node.key}
+            node.place = Place(self.place.requests, steps, task.code)
         node._in_try = slot not in self._middleware_calls if slot else not self._is_in_middleware()
         node.input = task.input
         node.namespace = task.id if task.is_call else task.namespace
@@ -264,7 +278,8 @@ class Node:
         node.call_id = call["id"] or ""
         # Parallel calls are nodes of one step, or begin in one node before any of them ends.
         step = self.parent and self.parent.key, self.namespace, self.step
-        node.requests = self.requests | {step: self.key, (self.key, self.ended_children): node.key}
+        own = {step: self.key, (self.key, self.ended_children): node.key}
+        node.place = Place(self.place.requests | own, self.place.steps)
         return node
 
     def _add(self, key: str, task_id: str, rounds: int) -> Node:

@@ -1,77 +1,100 @@
 """Tells a resume which failures of parallel nodes and tools an operation cannot have reacted to."""
 
+import math
+import sys
 from collections.abc import Iterator
 
 from caxton._engine.invocation import Invocation
 from caxton._runtime import is_blocking
 from caxton.errors import OperationFailed
-from caxton.langgraph._served.except_clauses import has_shared, may_have_shared, passes_errors_on
-from caxton.langgraph._served.nodes import Node, calling_node
+from caxton.langgraph._served import except_clauses as clauses
+from caxton.langgraph._served.nodes import Node, Place, calling_node
 
 
 class SiblingFailures:
     def __init__(self, live: Invocation, root: Node) -> None:
         self._live, self._root = live, root
+        # The code of an earlier execution may have stored its knowledge of failures up to this one.
+        self._inherited = live.history.seen
         # The operations whose failures have ended a node, and have not reached its parent yet.
         self.fatal: frozenset[str] = frozenset()
-        # The `requests` of the nodes inside tools, by prefix.
-        self.requests: dict[str, dict[object, str]] = {}
-        # The `steps` of all nodes, by prefix.
-        self.steps: dict[str, dict[object, str]] = {}
         # The exceptions that the code has got, until the tool that got one has returned.
         self.raised: dict[str, OperationFailed] = {}
-        # Those that a thread raises straight out of its node, while other threads begin calls.
-        self._escaping: dict[str, bool] = {}
+        # The failures that leave their node's function without telling anyone.
+        self._escaped: set[str] = set()
+        self._places: dict[str, Place] = {}
+
+    def enter(self, node: Node) -> None:
+        self._places[node.prefix] = node.place
 
     def note(self, error: OperationFailed) -> None:
-        self._escaping[error.key] = is_blocking() and passes_errors_on()
+        self._escaped.discard(error.key)
+        # Other threads begin calls while this one unwinds.
+        if is_blocking() and clauses.will_leave(self._place(error.key).code):
+            self._escaped.add(error.key)
         self.raised[error.key] = error
 
     def first_unseen(self) -> int:
-        """Returns its outcome number, or 0."""
+        """Returns its outcome number, or 0.
+
+        An entry keeps this number in later tries, so a possible fallback or undo gets none.
+        """
         history, node = self._live.history, calling_node() or self._root
-        failures, own = history.failures, node.requests
-        has_siblings = any(each.parent and len(each.parent.children) > 1 for each in node.lineage())
-        if not (failures or has_siblings):
+        own, lineage = node.place, node.lineage()
+        has_siblings = any(each.parent and len(each.parent.children) > 1 for each in lineage)
+        if not (has_siblings or history.failures) or sys.exception():
             return 0
-
-        def is_parallel(key: str) -> bool:
-            return (
-                key in self.fatal
-                or _are_parallel(own, self.requests.get(_prefix(key), {}))
-                or _are_parallel(node.steps, self.steps.get(_prefix(key), {}))
-            )
-
+        if any(each.is_recovering for each in lineage):
+            return 0
         # A call beside one of its own tool may be a fallback for that one.
-        if own and any(not is_parallel(key) for key in self._related_calls()):
+        if own.requests and any(not self._is_beside(own, key) for key in self._related_calls()):
             return 0
-        seen = {key for key in failures if not is_parallel(key) or self._is_shared(key)}
-        # An entry keeps this number in later tries, which may follow a later try of such a call.
-        if any(self.steps.get(_prefix(key), {}).items() & node.steps.items() for key in seen):
-            return 0
-        last = max((failures[key] for key in seen), default=0)
-        unseen = [outcome for outcome in failures.values() if outcome > last]
+        first, last = math.inf, history.seen
+        for key in sorted(history.failures, key=history.failures.__getitem__, reverse=True):
+            if self._is_unseen(own, key):
+                first = history.failures[key]
+            elif self._place(key).steps.items() & own.steps.items():
+                return 0
+            else:
+                last = max(last, history.failures[key])
+                break
         # The cluster may have recorded a sibling's failure that has not arrived yet.
-        return min([*unseen, max(last, history.seen) + 1]) if unseen or has_siblings else 0
+        return int(min(first, last + 1)) if has_siblings or first < math.inf else 0
 
-    def _is_shared(self, key: str) -> bool:
+    def _place(self, key: str) -> Place:
+        return self._places.get(key.partition("/")[0] + "/", self._root.place)
+
+    def _is_beside(self, own: Place, key: str) -> bool:
+        other = self._place(key).requests
+        return key in self.fatal or any(other.get(g, c) != c for g, c in own.requests.items())
+
+    def _is_unseen(self, own: Place, key: str) -> bool:
         """A sibling that learns of a failure through a variable or an event may be its fallback."""
-        if key in self._live.scheduler.operations or not (error := self.raised.get(key)):
+        error = None if key in self._live.scheduler.operations else self.raised.get(key)
+        if self._is_beside(own, key):
+            return not (error and clauses.may_have_shared(error))
+        other = self._place(key)
+        step, member = next(reversed(other.steps.items()), ("", ""))
+        if not other.code or own.steps.get(step, member) == member:
             return False
-        return has_shared(error) if self._escaping[key] else may_have_shared(error)
+        if key not in self._escaped and error and error.__traceback__:
+            if not clauses.has_left(error, other.code) or clauses.has_shared(error):
+                return False
+            self._escaped.add(key)
+        return key in self._escaped or (self._is_new(key) and not self._was_observed(key))
+
+    def _is_new(self, key: str) -> bool:
+        return self._live.history.failures[key] > self._inherited
+
+    def _was_observed(self, key: str) -> bool:
+        timeouts = self._live.node_timeouts
+        wait = timeouts and timeouts.waits.get(key)
+        return not wait or wait.observed < math.inf
 
     def _related_calls(self) -> Iterator[str]:
         """Yields the running operations of all tools, and of the nodes around the caller."""
         around = {each.prefix for each in (calling_node() or self._root).lineage()}
         for operation in self._live.root.running:
-            prefix = _prefix(operation.key)
-            if prefix in around or prefix in self.requests:
-                yield operation.key
-
-
-def _prefix(key: str) -> str:
-    return key.partition("/")[0] + "/"
-
-
-def _are_parallel(own: dict[object, str], other: dict[object, str]) -> bool:
-    return any(other.get(group, member) != member for group, member in own.items())
+            key = operation.key
+            if key.partition("/")[0] + "/" in around or self._place(key).requests:
+                yield key
