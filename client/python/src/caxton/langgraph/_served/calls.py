@@ -236,6 +236,13 @@ class Calls:
         recorded = self.notes.get(f"nodes/{slot.name}/{slot.place}")
         return not recorded or not nodes.isdisjoint(recorded)
 
+    def first_number(self, kind: str, number: int) -> int:
+        """Returns the number that the call would have without any retry."""
+        with self._lock:
+            slot = self.slots[kind, number]
+            keys = [k for k, v in self.notes.items() if k.startswith("call/") and v[0] == kind]
+            return keys.index(f"call/{slot.name}/{slot.place}")
+
     def continues(self, slot: Slot) -> bool:
         """Whether the call keeps the number under which LangGraph has saved its progress."""
         return self._round == 1 and slot not in self._retried

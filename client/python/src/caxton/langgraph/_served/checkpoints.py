@@ -16,8 +16,9 @@ from langgraph.checkpoint.base import (
 )
 from langgraph.types import Interrupt
 
+from caxton._engine.places import current_branch
 from caxton._runtime import blocking
-from caxton.errors import FinalFailure
+from caxton.errors import FinalFailure, HandlerExit
 from caxton.langgraph._served import hooks
 from caxton.langgraph._served.calls import Calls, Notes, places_in
 from caxton.langgraph._served.channels import ERROR, INTERRUPT, has_next_nodes, read_state, snapshot
@@ -167,6 +168,8 @@ class _MarkingSaver(CaxtonSaver):
             last = await last_metadata(self, marks.stored(config))
         if last.get(INVOCATION) == marks.owner(node):
             node.first_steps[namespace] = found.metadata["step"] - last[_STEP]
+            if hooks.is_shared(namespace):
+                hooks.resume(config)
             (counts := marks.counts.get(namespace, {})).update(last.get(_COUNTS, ()))
             for task_id, channel, value in found.pending_writes or ():
                 if channel == INTERRUPT:
@@ -206,6 +209,8 @@ class _MarkingSaver(CaxtonSaver):
         new_versions: ChannelVersions,
     ) -> RunnableConfig:
         (node, namespace), marks = self._caller(config), self._marks
+        if node and hooks.is_shared(namespace) and node.is_left_over(current_branch()):
+            raise HandlerExit("a retry of the node or tool has taken over this subgraph's memory")
         if node:
             step = metadata["step"] - node.first_steps.get(namespace, 0)
             own = {INVOCATION: marks.owner(node), _STEP: step, TURN: marks.invocation}

@@ -20,7 +20,7 @@ from caxton._engine.scope import Operation
 from caxton._log import describe
 from caxton._runtime import is_blocking, run_sync
 from caxton.errors import FinalFailure, HandlerExit, LeaseLost, OperationFailed
-from caxton.langgraph._served import decisions, draining, hooks
+from caxton.langgraph._served import decisions, draining, hooks, memories
 from caxton.langgraph._served.answers import Answers
 from caxton.langgraph._served.calls import REORDERED
 from caxton.langgraph._served.channels import RETURN
@@ -182,6 +182,9 @@ class Execution:
         number = self._claim(call).number
         current_node.get().owner.calls.raise_kept_failure("graph", number)
         return number
+
+    def locate_memory(self, namespace: str, number: int) -> tuple[str, int]:
+        return memories.locate(current_node.get(), namespace, number)
 
     def start_foreign_graph(self, call: Call) -> int | None:
         """It takes no saved progress, so a doubtful match matters only to its operations."""

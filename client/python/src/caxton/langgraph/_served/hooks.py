@@ -172,7 +172,11 @@ def _start_graph(
     call = Call("graph", None, [nodes, traits, input], _caller(), captured, context, nodes, traits)
     if scratchpad := config["configurable"].get(_SCRATCHPAD):
         number = loop._caxton_number = served.start_subgraph(call)
-        changes = {_SCRATCHPAD: replace(scratchpad, subgraph_counter=lambda: number)}
+        changes: dict[str, Any] = {}
+        if graph.checkpointer is True:
+            namespace = config["configurable"]["checkpoint_ns"]
+            changes["checkpoint_ns"], number = served.locate_memory(namespace, number)
+        changes[_SCRATCHPAD] = replace(scratchpad, subgraph_counter=lambda: number)
         config = {**config, "configurable": config["configurable"] | changes}
     else:
         thread = _thread(config)
@@ -328,12 +332,16 @@ def _schedule(plain: Callable[..., Any], number: int, parent: Any, _: int, call:
     return plain(parent, number, call)
 
 
-def subgraph_number(namespace: str) -> int:
-    """Counts the graphs that a node has invoked before this one."""
-    last = namespace.rpartition("|")[2]
-    return int(last) if last.isdecimal() else 0
-
-
 def take_input(config: RunnableConfig) -> None:
     """Keeps a subgraph from resuming its last checkpoint just because its parent resumes."""
     config["configurable"].pop("__pregel_resuming", None)
+
+
+def resume(config: RunnableConfig) -> None:
+    """Lets a subgraph continue its last checkpoint although its parent has started again."""
+    config["configurable"]["__pregel_resuming"] = True
+
+
+def is_shared(namespace: str) -> bool:
+    """With checkpointer=True, a subgraph's namespace does not name the calling task."""
+    return bool(namespace) and ":" not in namespace

@@ -31,7 +31,6 @@ from caxton._engine.thread_hooks import starter
 from caxton._engine.variables import callers_variables
 from caxton.langgraph._served import items
 from caxton.langgraph._served.calls import Calls
-from caxton.langgraph._served.hooks import subgraph_number
 from caxton.langgraph._served.host import Call, Task
 from caxton.langgraph._served.identity import fingerprint, lasting_parts, outline
 from caxton.langgraph._served.loops import Variables
@@ -228,7 +227,7 @@ class Node:
             turn = self._foreign_turn(task)
             place = [turn, task.position] if turn else task.id
         elif self.parent:
-            slot = self.owner.calls.slots["graph", subgraph_number(task.namespace)]
+            slot = self.owner.calls.slots["graph", task.graphs_number or 0]
             place = [slot.position(), place]
             turn = InnerTurn(self.call_key(slot), step)
         rounds = task.graphs_round

@@ -1,0 +1,95 @@
+"""A subgraph with checkpointer=True keeps one memory through retries and restarts."""
+
+import asyncio
+import random
+
+import pytest
+from langchain.agents.middleware import ToolRetryMiddleware
+from langgraph.graph import START, StateGraph
+from langgraph.types import interrupt
+from test_langgraph_retries import RETRY, Provider, as_tool, as_unit
+from test_langgraph_serving import State, answer
+
+from caxton.langgraph import serve_graph
+
+TURNS = 3
+
+
+def instalments(pay, name, seconds=0):
+    """Each call pays the next two instalments, which only its memory knows."""
+
+    async def next_one(state):
+        await pay(item := f"{name}-{len(state['items'])}")
+        await asyncio.sleep(seconds)
+        return {"items": [item]}
+
+    graph = StateGraph(State).add_sequence([("first", next_one), ("second", next_one)])
+    return graph.add_edge(START, "first").compile(checkpointer=True)
+
+
+def take_turns(app, node, policy, asks=False):
+    graph = StateGraph(State).add_node("n", node, retry_policy=policy).add_edge(START, "n")
+    served = serve_graph(app, graph.compile(), name="g", attempts=1).options(ordering_key="t")
+    with app.worker():
+        for _ in range(TURNS):
+            run = served.submit_sync({"items": []})
+            if asks:
+                answer(run, "yes")
+            run.result_sync(30)
+
+
+@pytest.mark.parametrize(
+    "seed", [0, 1, *(pytest.param(n, marks=pytest.mark.long) for n in range(2, 24))]
+)
+def test_a_retry_continues_the_memory_of_a_subgraph(app, seed):
+    rng, by_middleware = random.Random(seed), seed % 2
+    way, asks = rng.choice(["plain", "plain", "task", "subgraph"]), rng.random() < 0.4
+    expected = [
+        item
+        for n in range(TURNS)
+        for item in (f"fee-{n}", *(f"{g}-{2 * n + i}" for g in "ab" for i in (0, 1)), f"mail-{n}")
+    ]
+    pay = Provider(*rng.sample(expected, 4))
+    print(f"seed {seed}: {way}, asks: {asks}, down: {pay.down}")
+    graphs, memories = [instalments(pay, name) for name in "ab"], []
+
+    async def collect():
+        for graph in graphs:
+            memories.append((await graph.ainvoke({"items": []}))["items"])
+
+    async def work():
+        turn = sum(each.startswith("mail") for each in pay.calls)
+        await as_unit("subgraph", lambda: pay(f"fee-{turn}"))
+        await as_unit(way, collect)
+        if asks:
+            interrupt("Mail?")
+        await pay(f"mail-{turn}")
+
+    async def node(state):
+        retry = ToolRetryMiddleware(max_retries=9, initial_delay=0.01, on_failure="error")
+        await (as_tool(work, awrap_tool_call=retry.awrap_tool_call) if by_middleware else work())
+
+    take_turns(app, node, None if by_middleware else RETRY, asks)
+    assert pay.calls == expected
+    assert memories[-2:] == [[f"{name}-{n}" for n in range(2 * TURNS)] for name in "ab"]
+
+
+def test_a_left_over_subgraph_does_not_rewind_the_memory(app):
+    pay, delays = Provider("mail"), [0.6]
+
+    async def first(state):
+        await pay(item := f"a-{len(state['items'])}")
+        return {"items": [item]}
+
+    async def pause(state):
+        await asyncio.sleep(delays.pop() if delays else 0)
+
+    graph = StateGraph(State).add_sequence([pause, first]).add_edge(START, "pause")
+    graph = graph.compile(checkpointer=True)
+
+    async def node(state):
+        await asyncio.gather(graph.ainvoke({"items": []}), pay("mail", 0.2))
+        await asyncio.sleep(0.8)
+
+    take_turns(app, node, RETRY)
+    assert [each for each in pay.calls if each != "mail"] == ["a-0", "a-1", "a-2"]
