@@ -2,12 +2,14 @@
 
 import asyncio
 import random
+from contextlib import suppress
 
 import pytest
 from langchain.agents.middleware import ToolRetryMiddleware
+from langgraph.func import task
 from langgraph.graph import START, StateGraph
 from langgraph.types import interrupt
-from test_langgraph_retries import RETRY, Provider, as_tool, as_unit
+from test_langgraph_retries import RETRY, Provider, as_tool, as_unit, retried
 from test_langgraph_serving import State, answer
 
 from caxton.langgraph import serve_graph
@@ -93,3 +95,43 @@ def test_a_left_over_subgraph_does_not_rewind_the_memory(app):
 
     take_turns(app, node, RETRY)
     assert [each for each in pay.calls if each != "mail"] == ["a-0", "a-1", "a-2"]
+
+
+def test_a_retry_with_another_input_is_a_further_request(app):
+    drafts, requests, results = ["good", "bad"], ["fix it", "write"], []
+    graph = StateGraph(State).add_node("model", lambda _: {"items": [drafts.pop()]})
+    graph = graph.add_edge(START, "model").compile(checkpointer=True)
+
+    async def node(state):
+        results.append((await graph.ainvoke({"items": [requests.pop()]}))["items"])
+        assert results[-1][-1] == "good"
+
+    retried(app, node)
+    assert results[-1] == ["write", "bad", "fix it", "good"]
+
+
+@pytest.mark.parametrize("stops", [False, True])
+def test_a_retry_repeats_no_visit_that_a_later_one_has_followed(app, stops):
+    pay, results = Provider("mail"), []
+
+    async def work(state):
+        await pay(f"a-{len(state['items'])}")
+        if stops and state["items"] == ["first"]:
+            raise LookupError
+        return {"items": ["ok"]}
+
+    graph = StateGraph(State).add_node(work).add_edge(START, "work").compile(checkpointer=True)
+
+    @task
+    async def ask(request):
+        with suppress(LookupError):
+            results.append((await graph.ainvoke({"items": [request]}))["items"])
+
+    async def node(state):
+        await ask("first")
+        await ask("second")
+        await pay("mail")
+
+    retried(app, node)
+    assert pay.calls == ["a-1", "a-2" if stops else "a-3", "mail"]
+    assert results[-1] == ["first", *["ok"] * (not stops), "second", "ok"]

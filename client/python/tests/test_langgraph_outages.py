@@ -99,6 +99,11 @@ def test_one_resume_repairs_a_fan_out(app, seed):
         )
         with pytest.raises(RunFailed):
             handle.result_sync(60)
+        if len(down) > 1 and rng.random() < 0.5:
+            down.difference_update(sorted(down)[: len(down) // 2])
+            handle.resume_sync()
+            with pytest.raises(RunFailed):
+                handle.result_sync(60)
         down.clear()
         handle.resume_sync()
         handle.result_sync(60)
@@ -241,13 +246,22 @@ class Card:
         assert self.paid == ["bank"]
 
 
-def test_a_node_that_holds_the_error_of_its_task_may_tell_a_sibling(app):
+def traced(function):
+    async def wrapper(*state):
+        return await function(*state)
+
+    return wrapper
+
+
+@pytest.mark.parametrize("decorator", [task, traced])
+def test_a_node_that_holds_the_error_of_its_helper_may_tell_a_sibling(app, decorator):
     card, told = Card(), []
 
+    @traced
     async def first(state):
         error = None
         try:
-            await task(charge)()
+            await decorator(charge)()
         except EffectFailed as caught:
             error = caught
         if error:
@@ -302,10 +316,11 @@ def test_an_undo_that_pays_in_a_retry_keeps_the_failure_beside_a_sibling(app, in
         try:
             if quotes:
                 raise quotes.pop()
-            await card.charge()
-        except Exception:
-            await (task(undo) if in_task else undo)()
-            raise
+            return await card.charge()
+        except Exception as caught:
+            error = caught
+        await (task(undo) if in_task else undo)()
+        raise error
 
     async def sibling(state):
         await until_async(lambda: card.paid)

@@ -236,11 +236,11 @@ class Calls:
         recorded = self.notes.get(f"nodes/{slot.name}/{slot.place}")
         return not recorded or not nodes.isdisjoint(recorded)
 
-    def first_number(self, kind: str, number: int) -> int:
-        """Returns the number that the call would have without any retry."""
+    def first_number(self, number: int) -> int:
+        """Returns the number that the call of a graph would have without any retry."""
         with self._lock:
-            slot = self.slots[kind, number]
-            keys = [k for k, v in self.notes.items() if k.startswith("call/") and v[0] == kind]
+            slot = self.slots["graph", number]
+            keys = [k for k, v in self.notes.items() if k.startswith("call/") and v[0] == "graph"]
             return keys.index(f"call/{slot.name}/{slot.place}")
 
     def continues(self, slot: Slot) -> bool:

@@ -24,7 +24,7 @@ from caxton.langgraph._served.calls import Calls, Notes, places_in
 from caxton.langgraph._served.channels import ERROR, INTERRUPT, has_next_nodes, read_state, snapshot
 from caxton.langgraph._served.counters import Counts
 from caxton.langgraph._served.host import Task
-from caxton.langgraph._served.nodes import Node, current_node
+from caxton.langgraph._served.nodes import Node, Visit, current_node
 from caxton.langgraph._served.unanswered import close_tool_calls
 from caxton.langgraph.saver import CaxtonSaver
 from caxton.run.run import Run
@@ -34,6 +34,11 @@ TURN, _NOTES = "caxton_turn", "__caxton_calls__"
 # The sources of the checkpoints that update_state writes.
 EDITS = ("update", "fork")
 _STOPS = (INTERRUPT, ERROR)
+_INPUT = "caxton_input"
+_OVERTAKEN = (
+    "a retry cannot continue the unfinished call of a subgraph that has checkpointer=True, because "
+    "another call has used its memory since. Retry inside that subgraph, or remove its memory"
+)
 
 
 @dataclass
@@ -113,6 +118,13 @@ def refusal(reason: str) -> FinalFailure:
     )
 
 
+def _asks_anew(visit: Visit | None, last: dict[str, Any]) -> bool:
+    """A retry's changed input is a further request, unless the first one has led to an effect."""
+    return bool(
+        visit and visit.is_retry and not visit.has_acted and visit.input != last.get(_INPUT)
+    )
+
+
 async def last_metadata(
     saver: CaxtonSaver, config: RunnableConfig, before: RunnableConfig | None = None
 ) -> dict[str, Any]:
@@ -154,10 +166,14 @@ class _MarkingSaver(CaxtonSaver):
 
     async def aget_tuple(self, config: RunnableConfig) -> CheckpointTuple | None:
         marks = self._marks
-        if found := await super().aget_tuple(marks.stored(config)):
+        node, namespace = self._caller(config)
+        visit = node and node.visits.get(namespace)
+        place = config
+        if node and visit and (visit.is_retry or visit.has_acted):
+            place = await self._own_visit(config, node, visit)
+        if found := await super().aget_tuple(marks.stored(place)):
             parent = found.parent_config and marks.shown(found.parent_config)
             found = found._replace(config=marks.shown(found.config), parent_config=parent)
-        node, namespace = self._caller(config)
         if node and node.parent:
             await node.owner.calls.flush()
         # After loading an older checkpoint, LangGraph also looks at the newest one.
@@ -166,9 +182,10 @@ class _MarkingSaver(CaxtonSaver):
         last: dict[str, Any] = dict(found.metadata)
         if last["source"] in EDITS:
             last = await last_metadata(self, marks.stored(config))
-        if last.get(INVOCATION) == marks.owner(node):
+        is_own = last.get(INVOCATION) == marks.owner(node)
+        if is_own and not _asks_anew(visit, last):
             node.first_steps[namespace] = found.metadata["step"] - last[_STEP]
-            if hooks.is_shared(namespace):
+            if visit:
                 hooks.resume(config)
             (counts := marks.counts.get(namespace, {})).update(last.get(_COUNTS, ()))
             for task_id, channel, value in found.pending_writes or ():
@@ -179,10 +196,10 @@ class _MarkingSaver(CaxtonSaver):
                     owner, _, number = task_id.partition("+")
                     marks.notes.setdefault(owner, {})[int(number)] = value
             return found
-        if namespace and marks.is_fork:
+        if namespace and marks.is_fork and not is_own:
             problem = "a fork cannot rewind a subgraph that has checkpointer=True"
             raise marks.run._fail(FinalFailure(f"{problem}. Submit a new turn instead"))
-        if marks.branch:
+        if marks.branch and not is_own:
             async for head, _ in self._find(config):
                 if self._load(head.metadata).get(INVOCATION) == marks.owner(node):
                     raise marks.run._fail(
@@ -201,6 +218,25 @@ class _MarkingSaver(CaxtonSaver):
             versions[channel] = self.get_next_version(versions[channel], None)
         return found
 
+    async def _own_visit(self, config: RunnableConfig, node: Node, visit: Visit) -> RunnableConfig:
+        """Selects the call's last checkpoint, if later calls of this turn have used the memory."""
+        marks, is_newest = self._marks, True
+        async for head, _ in self._find(config):
+            if (metadata := self._load(head.metadata)).get(TURN) != marks.invocation:
+                break
+            if metadata.get(INVOCATION) == marks.owner(node):
+                if is_newest or _asks_anew(visit, metadata):
+                    break
+                own: RunnableConfig = {
+                    "configurable": config["configurable"] | {"checkpoint_id": head.id}
+                }
+                saved = await super().aget_tuple(own)
+                if saved and has_next_nodes(saved.checkpoint) and visit.is_retry:
+                    raise marks.run._fail(FinalFailure(_OVERTAKEN))
+                return own
+            is_newest = False
+        return config
+
     async def aput(
         self,
         config: RunnableConfig,
@@ -209,13 +245,16 @@ class _MarkingSaver(CaxtonSaver):
         new_versions: ChannelVersions,
     ) -> RunnableConfig:
         (node, namespace), marks = self._caller(config), self._marks
-        if node and hooks.is_shared(namespace) and node.is_left_over(current_branch()):
+        visit = node and node.visits.get(namespace)
+        if node and visit and node.is_left_over(current_branch()):
             raise HandlerExit("a retry of the node or tool has taken over this subgraph's memory")
         if node:
             step = metadata["step"] - node.first_steps.get(namespace, 0)
             own = {INVOCATION: marks.owner(node), _STEP: step, TURN: marks.invocation}
             if counts := marks.counts.get(namespace):
                 own[_COUNTS] = dict(counts)
+            if visit:
+                own[_INPUT] = visit.input
             run_id = config.get("metadata", {}).get("run_id", marks.run.id)
             metadata = cast(CheckpointMetadata, {**metadata, **own, "run_id": run_id})
             for channel, value in marks.repaired.pop(namespace, {}).items():

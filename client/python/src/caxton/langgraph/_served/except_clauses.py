@@ -30,20 +30,20 @@ def may_have_shared(error: BaseException) -> bool:
 
 def has_left(error: BaseException, code: CodeType) -> bool:
     """A traceback starts at the frame that holds the error."""
-    holder, *inner = (frame.f_code for frame, _ in walk_tb(error.__traceback__))
-    return code in inner and holder is not code
+    holder, *inner = (frame for frame, _ in walk_tb(error.__traceback__))
+    return _package(holder) in _LIBRARIES and any(frame.f_code is code for frame in inner)
 
 
 def will_leave(code: CodeType | None) -> bool:
     """Whether an error that is raised here leaves that function without meeting a clause."""
+    is_inside = False
     for frame, line in walk_stack(sys._getframe()) if code else ():
         if _package(frame) not in _LIBRARIES:
             around = _statements_around(frame.f_code, line)
             if _shares(frame.f_code, line) or any(isinstance(s, _TRIES) for s in around):
-                break
-        if frame.f_code is code:
-            return True
-    return False
+                return False
+        is_inside |= frame.f_code is code
+    return is_inside
 
 
 def has_shared(error: BaseException) -> bool:

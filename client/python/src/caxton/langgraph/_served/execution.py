@@ -183,8 +183,8 @@ class Execution:
         current_node.get().owner.calls.raise_kept_failure("graph", number)
         return number
 
-    def locate_memory(self, namespace: str, number: int) -> tuple[str, int]:
-        return memories.locate(current_node.get(), namespace, number)
+    def visit_memory(self, namespace: str, number: int, input: Any) -> tuple[str, int]:
+        return memories.visit(self._live, current_node.get(), namespace, number, input)
 
     def start_foreign_graph(self, call: Call) -> int | None:
         """It takes no saved progress, so a doubtful match matters only to its operations."""

@@ -14,7 +14,7 @@ from dataclasses import replace
 from functools import cache, partial
 from importlib import import_module
 from importlib.metadata import version
-from inspect import signature
+from inspect import signature, unwrap
 from types import CodeType, FunctionType
 from typing import Any
 
@@ -175,7 +175,7 @@ def _start_graph(
         changes: dict[str, Any] = {}
         if graph.checkpointer is True:
             namespace = config["configurable"]["checkpoint_ns"]
-            changes["checkpoint_ns"], number = served.locate_memory(namespace, number)
+            changes["checkpoint_ns"], number = served.visit_memory(namespace, number, input)
         changes[_SCRATCHPAD] = replace(scratchpad, subgraph_counter=lambda: number)
         config = {**config, "configurable": config["configurable"] | changes}
     else:
@@ -325,7 +325,7 @@ def _code(runnable: Any) -> CodeType | None:
     function = getattr(runnable, "func", None) or getattr(runnable, "afunc", None)
     while isinstance(function, partial):
         function = function.func
-    return getattr(function, "__code__", None)
+    return getattr(function and unwrap(function), "__code__", None)
 
 
 def _schedule(plain: Callable[..., Any], number: int, parent: Any, _: int, call: Any) -> Any:

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import asyncio
 import itertools
-import sys
 import threading
 import time
 from collections import Counter, defaultdict
@@ -76,6 +75,15 @@ class Place(NamedTuple):
     code: CodeType | None = None
 
 
+class Visit(NamedTuple):
+    """A call of a subgraph that has a memory."""
+
+    # A digest of its input, without the current time.
+    input: str
+    has_acted: bool
+    is_retry: bool
+
+
 class Node:
     """Also stands for one call in a ToolNode. The root is the served graph itself."""
 
@@ -88,8 +96,8 @@ class Node:
         self.step = 0
         self.namespace = ""
         self.place: Place = parent.place._replace(code=None) if parent else Place({}, {})
-        # It has called a task, subgraph or tool while it handled an exception.
-        self.is_recovering = False
+        # The calls of subgraphs with checkpointer=True that it has made, by namespace.
+        self.visits: dict[str, Visit] = {}
         # The graph's node to which a tool call belongs.
         self.owner = self
         # The argument of its Send, or its tool call.
@@ -192,7 +200,6 @@ class Node:
         for branch in here.branch.lineage() if here.branch and not within else ():
             branch.has_called = True
         self._round.slots.append(slot)
-        self.is_recovering |= sys.exception() is not None
         if kind == "task":
             self._task_rounds[slot.number] = self.round().rounds
         if self._is_in_middleware():

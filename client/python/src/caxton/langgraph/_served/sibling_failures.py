@@ -1,10 +1,10 @@
 """Tells a resume which failures of parallel nodes and tools an operation cannot have reacted to."""
 
 import math
-import sys
 from collections.abc import Iterator
 
 from caxton._engine.invocation import Invocation
+from caxton._protocol import pb
 from caxton._runtime import is_blocking
 from caxton.errors import OperationFailed
 from caxton.langgraph._served import except_clauses as clauses
@@ -35,29 +35,21 @@ class SiblingFailures:
         self.raised[error.key] = error
 
     def first_unseen(self) -> int:
-        """Returns its outcome number, or 0.
-
-        An entry keeps this number in later tries, so a possible fallback or undo gets none.
-        """
+        """Returns its outcome number, or 0."""
         history, node = self._live.history, calling_node() or self._root
         own, lineage = node.place, node.lineage()
         has_siblings = any(each.parent and len(each.parent.children) > 1 for each in lineage)
-        if not (has_siblings or history.failures) or sys.exception():
-            return 0
-        if any(each.is_recovering for each in lineage):
+        if not (has_siblings or history.failures):
             return 0
         # A call beside one of its own tool may be a fallback for that one.
         if own.requests and any(not self._is_beside(own, key) for key in self._related_calls()):
             return 0
         first, last = math.inf, history.seen
         for key in sorted(history.failures, key=history.failures.__getitem__, reverse=True):
-            if self._is_unseen(own, key):
-                first = history.failures[key]
-            elif self._place(key).steps.items() & own.steps.items():
-                return 0
-            else:
+            if not (self._awaits_retry(key) or self._is_unseen(own, key)):
                 last = max(last, history.failures[key])
                 break
+            first = history.failures[key]
         # The cluster may have recorded a sibling's failure that has not arrived yet.
         return int(min(first, last + 1)) if has_siblings or first < math.inf else 0
 
@@ -82,6 +74,12 @@ class SiblingFailures:
                 return False
             self._escaped.add(key)
         return key in self._escaped or (self._is_new(key) and not self._was_observed(key))
+
+    def _awaits_retry(self, key: str) -> bool:
+        """A resume has given it new tries, so no code gets the recorded failure."""
+        entry = self._live.history.entries[key]
+        is_renewed = entry.kind == pb.ENTRY_KIND_EFFECT and not entry.failures
+        return is_renewed and not self._is_new(key) and key not in self.raised
 
     def _is_new(self, key: str) -> bool:
         return self._live.history.failures[key] > self._inherited

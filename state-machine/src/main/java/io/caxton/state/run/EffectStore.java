@@ -102,6 +102,18 @@ final class EffectStore {
     return item.hasOrigin() ? entry.setOrigin(item.getOrigin()) : entry;
   }
 
+  /** A framework's call has no turn, and each of its tries may react to other failures. */
+  private static RecordedEffect.Builder withOuterTurn(RecordedEffect effect, RunItem item) {
+    RecordedEffect.Builder entry = effect.toBuilder();
+    if (effect.hasOrigin()
+        && item.hasOrigin()
+        && effect.getOrigin().getTurn() == 0
+        && item.getOrigin().getTurn() == 0) {
+      entry.getOriginBuilder().setOuterTurn(item.getOrigin().getOuterTurn());
+    }
+    return entry;
+  }
+
   private int nextOutcome(StoredRun.Builder run) {
     return replica.progress().hasSafeguards()
         ? run.setOutcomes(run.getOutcomes() + 1).getOutcomes()
@@ -245,7 +257,7 @@ final class EffectStore {
     run.setEffects(Math.max(run.getEffects(), effect.getIndex() + 1));
     rows.put(
         fleet,
-        effect.toBuilder()
+        withOuterTurn(effect, item)
             .setState(EffectState.EFFECT_STATE_BEGUN)
             .setTries(begin.getNumber())
             .setSettled(begin.getSettled().isEmpty() ? effect.getSettled() : begin.getSettled())
