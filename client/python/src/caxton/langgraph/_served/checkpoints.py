@@ -167,7 +167,7 @@ class _MarkingSaver(CaxtonSaver):
     async def aget_tuple(self, config: RunnableConfig) -> CheckpointTuple | None:
         marks = self._marks
         node, namespace = self._caller(config)
-        visit = node and node.visits.get(namespace)
+        visit = node.visits.get(namespace) if node else None
         place = config
         if node and visit and (visit.is_retry or visit.has_acted):
             place = await self._own_visit(config, node, visit)
@@ -245,7 +245,7 @@ class _MarkingSaver(CaxtonSaver):
         new_versions: ChannelVersions,
     ) -> RunnableConfig:
         (node, namespace), marks = self._caller(config), self._marks
-        visit = node and node.visits.get(namespace)
+        visit = node.visits.get(namespace) if node else None
         if node and visit and node.is_left_over(current_branch()):
             raise HandlerExit("a retry of the node or tool has taken over this subgraph's memory")
         if node:
