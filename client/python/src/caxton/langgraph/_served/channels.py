@@ -8,6 +8,7 @@ from langgraph.channels import DeltaChannel, EphemeralValue
 from langgraph.checkpoint.base import Checkpoint
 
 INTERRUPT, RETURN, ERROR = "__interrupt__", "__return__", "__error__"
+HANDLED = "__error_source_node__"
 _TRIGGER, JOIN, SENDS = "branch:to:", "join:", "__pregel_tasks"
 
 

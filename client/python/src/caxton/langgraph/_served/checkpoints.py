@@ -21,7 +21,14 @@ from caxton._runtime import blocking
 from caxton.errors import FinalFailure, HandlerExit
 from caxton.langgraph._served import hooks
 from caxton.langgraph._served.calls import Calls, Notes, places_in
-from caxton.langgraph._served.channels import ERROR, INTERRUPT, has_next_nodes, read_state, snapshot
+from caxton.langgraph._served.channels import (
+    ERROR,
+    HANDLED,
+    INTERRUPT,
+    has_next_nodes,
+    read_state,
+    snapshot,
+)
 from caxton.langgraph._served.counters import Counts
 from caxton.langgraph._served.host import Task
 from caxton.langgraph._served.nodes import Node, Visit, current_node
@@ -267,6 +274,8 @@ class _MarkingSaver(CaxtonSaver):
     async def aput_writes(
         self, config: RunnableConfig, writes: Any, task_id: str, task_path: str = ""
     ) -> None:
+        if config["configurable"].get("thread_id") == self._marks.thread:
+            writes = [each for each in writes if each[0] != HANDLED]  # See `error_handlers`.
         await super().aput_writes(self._marks.stored(config), writes, task_id, task_path)
 
     async def aget_delta_channel_history(self, *, config: RunnableConfig, channels: Any) -> Any:
@@ -276,3 +285,4 @@ class _MarkingSaver(CaxtonSaver):
     if not TYPE_CHECKING:
         get_tuple = blocking(aget_tuple)
         put = blocking(aput)
+        put_writes = blocking(aput_writes)

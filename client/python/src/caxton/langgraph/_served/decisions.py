@@ -3,28 +3,24 @@
 Its keys follow its steps, so another choice of a model would repeat one effect and skip another.
 """
 
-from collections.abc import Iterator
-from contextlib import contextmanager, suppress
+from contextlib import suppress
 from typing import Any
 
 from langchain_core.messages import BaseMessage, convert_to_messages
-from langgraph.errors import GraphBubbleUp
 from langgraph.types import Send
 
-from caxton import _failures
 from caxton._engine.divergence import ACTING_KINDS
 from caxton._engine.invocation import Invocation
 from caxton._engine.scope import Operation
-from caxton._log import describe
 from caxton._protocol import pb
-from caxton.errors import FinalFailure, OperationFailed
+from caxton.errors import FinalFailure
 from caxton.langgraph._served import shapes
 from caxton.langgraph._served.host import Task
 from caxton.langgraph._served.identity import fingerprint, lasting_parts
 from caxton.langgraph._served.nodes import Node
 from caxton.langgraph._served.slots import Slot
 
-_RESULTS, _FAILURES, _STEPS, _ANSWERS = "results", "failures", "steps", "answers"
+_RESULTS, _STEPS, _ANSWERS = "results", "steps", "answers"
 _ANOTHER = (
     "a node ran again and invoked graph '{}' with the tools {} in place of graph '{}' with the "
     "tools {}. Keep each graph's name and one of its tools, and put an added or removed call "
@@ -104,27 +100,6 @@ def check_step(live: Invocation, node: Node, task: Task) -> None:
             raise live.fail(FinalFailure(_MOVED.format("/".join(node.path), min(missing))))
         calls.note_inner(_STEPS, {key: [start, sorted(names)]})
         node.parent.checked_steps.add(task.checkpoint_id)
-
-
-@contextmanager
-def keeping_failure(live: Invocation, node: Node, task: Task) -> Iterator[None]:
-    """A node fails again if its error handler has led to an effect, which may be a fallback."""
-    if not (node.turn and task.has_error_handler):
-        yield
-        return
-    calls = node.outermost_calls()
-    if kept := calls.inner[_FAILURES].get(node.key):
-        # An error handler runs in the step of the failed node.
-        if is_binding(live, node, in_its_step=True):
-            raise _failures.read(kept[1], kept[0]).cause
-        calls.note_inner(_FAILURES, {node.key: None})
-    try:
-        yield
-    except Exception as error:
-        # A failed step or effect is already in the history.
-        if not isinstance(error, OperationFailed | GraphBubbleUp) and not node.is_left_over(None):
-            calls.note_inner(_FAILURES, {node.key: [describe(error), _failures.record(error)]})
-        raise
 
 
 async def compare(live: Invocation, node: Node, task: Task) -> None:

@@ -26,6 +26,7 @@ from caxton.langgraph._served.calls import REORDERED
 from caxton.langgraph._served.channels import RETURN
 from caxton.langgraph._served.checkpoints import Marks
 from caxton.langgraph._served.counters import Counts, counting
+from caxton.langgraph._served.error_handlers import keeping_failure
 from caxton.langgraph._served.except_clauses import is_cleaning_up
 from caxton.langgraph._served.forks import ForkPath
 from caxton.langgraph._served.host import Call, Task
@@ -379,7 +380,7 @@ class Execution:
                 raise live.fail(LeaseLost("the run is paused, or its worker stops", "LEASE_LOST"))
         elif live.root.closed:
             live.check()
-        with decisions.keeping_failure(live, node, task):
+        async with keeping_failure(live, node, task):
             result = await self._execute(node, task)
         await self._skipped.note_caught(node)
         await node.calls.finish_writes()

@@ -10,6 +10,7 @@ from collections.abc import Awaitable, Callable
 from concurrent.futures import Future
 from contextlib import ExitStack
 from contextvars import ContextVar
+from copy import copy
 from dataclasses import replace
 from functools import cache, partial
 from importlib import import_module
@@ -33,6 +34,7 @@ from caxton.langgraph._served.host import Call, Host, Task
 from caxton.langgraph._served.identity import fingerprint, lasting_parts
 
 _RUNTIME, _CALL, _SCRATCHPAD = "__pregel_runtime", "__pregel_call", "__pregel_scratchpad"
+_NODE_ERROR, _HANDLER = "__pregel_node_error", "node_error_handler"
 # LangGraph recomputes these managed values whenever a graph resumes.
 _MANAGED = ("remaining_steps", "is_last_step")
 _OWN_SETTINGS = ("__", "checkpoint_", "thread_id", "caxton")
@@ -251,6 +253,10 @@ async def _run(
     served: Host, plain: Callable[..., Any], task: Any, *args: Any, **options: Any
 ) -> Any:
     configurable, is_call = task.config["configurable"], task.path[-1] is True
+    # A subgraph inside an error handler inherits its config.
+    handled = configurable[_NODE_ERROR].error if _HANDLER in task.path[-2:] else None
+    if handled is not None and task.writes:
+        return None  # LangGraph has restored the handler's result, but would run it again.
     runtime = configurable[_RUNTIME]
     plain_call = options["configurable"][_CALL]
     schedule = plain_call.keywords["schedule_task"]
@@ -278,7 +284,13 @@ async def _run(
             _CALL: call,
             _RUNTIME: runtime.override(stream_writer=write),
         }
-        result = await plain(task, *args, configurable=changes, **options)
+        try:
+            result = await plain(task, *args, configurable=changes, **options)
+        except Exception as error:
+            if error is handled:
+                # LangGraph would ignore this object, and end the graph as if its work were done.
+                raise _twin(error) from error.__cause__
+            raise
         # LangGraph would save and then ignore these, which would look like a removed node.
         for index, each in reversed([*enumerate(task.writes)]):
             if part := _removed_part(loop, *each):
@@ -319,6 +331,17 @@ async def _run(
             execute=execute,
         )
     )
+
+
+def _twin(error: Exception) -> Exception:
+    """An exception's constructor may need other arguments than its `args`."""
+    try:
+        twin = copy(error)
+    except Exception:
+        twin = type(error).__new__(type(error), *error.args)
+    twin.args = error.args
+    vars(twin).update(vars(error))
+    return twin.with_traceback(error.__traceback__)
 
 
 def _code(runnable: Any) -> CodeType | None:
