@@ -71,10 +71,13 @@ def test_a_handler_keeps_its_exception_and_its_result(app, way, source, asker):
 
 
 @pytest.mark.parametrize("undoes", [False, True])
-def test_a_resume_retries_the_node_unless_its_handler_has_acted(app, undoes):
+@pytest.mark.parametrize("source", ["effect", "code"])
+def test_a_resume_retries_the_node_unless_its_handler_has_acted(app, source, undoes):
     pay = Provider("card")
 
     async def charge(state):
+        if source == "code" and pay.down:
+            raise ConnectionError(pay.down.pop())
         await pay("card")
         return {"items": ["card"]}
 
@@ -83,7 +86,7 @@ def test_a_resume_retries_the_node_unless_its_handler_has_acted(app, undoes):
             await pay("undo")
         raise error.error
 
-    served = serve_graph(app, handled(charge, report), name="g")
+    served = serve_graph(app, handled(charge, report), name="g", attempts=1)
     with app.worker():
         with pytest.raises(RunFailed, match="card"):
             (run := served.submit_sync({"items": []})).result_sync(30)

@@ -12,6 +12,7 @@ from langgraph.types import interrupt
 from test_langgraph_retries import RETRY, Provider, as_tool, as_unit, retried
 from test_langgraph_serving import State, answer
 
+from caxton import current_run
 from caxton.langgraph import serve_graph
 
 TURNS = 3
@@ -99,8 +100,11 @@ def test_a_left_over_subgraph_does_not_rewind_the_memory(app):
 
 def test_a_retry_with_another_input_is_a_further_request(app):
     drafts, requests, results = ["good", "bad"], ["fix it", "write"], []
-    graph = StateGraph(State).add_node("model", lambda _: {"items": [drafts.pop()]})
-    graph = graph.add_edge(START, "model").compile(checkpointer=True)
+
+    async def model(state):
+        return {"items": [await current_run().step("model", drafts.pop)]}
+
+    graph = StateGraph(State).add_node(model).add_edge(START, "model").compile(checkpointer=True)
 
     async def node(state):
         results.append((await graph.ainvoke({"items": [requests.pop()]}))["items"])

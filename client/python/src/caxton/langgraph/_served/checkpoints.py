@@ -127,9 +127,9 @@ def refusal(reason: str) -> FinalFailure:
 
 def _asks_anew(visit: Visit | None, last: dict[str, Any]) -> bool:
     """A retry's changed input is a further request, unless the first one has led to an effect."""
-    return bool(
-        visit and visit.is_retry and not visit.has_acted and visit.input != last.get(_INPUT)
-    )
+    if not (visit and visit.is_retry and visit.input) or visit.has_acted:
+        return False
+    return {*visit.input}.isdisjoint(last.get(_INPUT) or visit.input)
 
 
 async def last_metadata(
@@ -213,8 +213,8 @@ class _MarkingSaver(CaxtonSaver):
                         refusal("it stopped in a subgraph that has checkpointer=True")
                     )
         hooks.take_input(config)
-        # The input and the start of a graph take a step each.
-        node.first_steps[namespace] = found.metadata["step"] + 2
+        # The input and the start of a graph take a step each. A further request needs other keys.
+        node.first_steps[namespace] = found.metadata["step"] + (-last[_STEP] if is_own else 2)
         versions: Any = found.checkpoint["channel_versions"]
         values = found.checkpoint["channel_values"]
         if not namespace and has_next_nodes(found.checkpoint):

@@ -16,7 +16,8 @@ from caxton._engine.results import failed
 from caxton._log import describe
 from caxton._protocol import pb
 from caxton.errors import OperationFailed
-from caxton.langgraph._served.decisions import is_binding
+from caxton.langgraph._served.calls import Calls
+from caxton.langgraph._served.decisions import has_acted, is_binding
 from caxton.langgraph._served.host import Task
 from caxton.langgraph._served.nodes import Node
 
@@ -24,10 +25,37 @@ _NOTE, _FAILURES = "error", "failures"
 
 
 @asynccontextmanager
-async def keeping_failure(live: Invocation, node: Node, task: Task) -> AsyncIterator[None]:
-    if not task.has_error_handler:
+async def around(live: Invocation, parent: Node, node: Node, task: Task) -> AsyncIterator[None]:
+    place = f"{task.checkpoint_id}/{task.position}"
+    if task.is_error_handler and (calls := parent.handled.pop(place, None)):
+        async with _releasing_failure(live, node, calls):
+            yield
+    elif task.has_error_handler:
+        parent.handled[place] = node.calls
+        async with _keeping_failure(live, node):
+            yield
+        parent.handled.pop(place, None)
+    else:
         yield
-        return
+
+
+@asynccontextmanager
+async def _releasing_failure(live: Invocation, handler: Node, calls: Calls) -> AsyncIterator[None]:
+    """If the handler fails without having done anything, the node may try again."""
+    try:
+        yield
+    except Exception as error:
+        is_used = handler.has_answer or handler.calls.slots or isinstance(error, GraphBubbleUp)
+        if not (
+            is_used or live.root.closed or any(has_acted(live, k) for k in handler.round().keys)
+        ):
+            calls.note(_NOTE, None)
+            await calls.flush()
+        raise
+
+
+@asynccontextmanager
+async def _keeping_failure(live: Invocation, node: Node) -> AsyncIterator[None]:
     outer = node.outermost_calls()
     if (kept := node.calls.notes.get(_NOTE)) and (again := _rebuilt(live, kept)) is not None:
         raise again

@@ -20,13 +20,12 @@ from caxton._engine.scope import Operation
 from caxton._log import describe
 from caxton._runtime import is_blocking, run_sync
 from caxton.errors import FinalFailure, HandlerExit, LeaseLost, OperationFailed
-from caxton.langgraph._served import decisions, draining, hooks, memories
+from caxton.langgraph._served import decisions, draining, error_handlers, hooks, memories
 from caxton.langgraph._served.answers import Answers
 from caxton.langgraph._served.calls import REORDERED
 from caxton.langgraph._served.channels import RETURN
 from caxton.langgraph._served.checkpoints import Marks
 from caxton.langgraph._served.counters import Counts, counting
-from caxton.langgraph._served.error_handlers import keeping_failure
 from caxton.langgraph._served.except_clauses import is_cleaning_up
 from caxton.langgraph._served.forks import ForkPath
 from caxton.langgraph._served.host import Call, Task
@@ -262,7 +261,7 @@ class Execution:
                     parent.owner.calls.raise_kept_failure("task", task.position[0])
                 if node.is_foreign and not node.is_unmatched:
                     await node.outermost_calls().flush()
-                return await self._run(node, task)
+                return await self._run(parent, node, task)
             except GraphBubbleUp:
                 raise
             except BaseException as error:
@@ -359,7 +358,7 @@ class Execution:
                 cancelled.stop()
             self._live.scheduler.advance()
 
-    async def _run(self, node: Node, task: Task) -> Any:
+    async def _run(self, parent: Node, node: Node, task: Task) -> Any:
         live, begun = self._live, time.monotonic()
         if (
             saved := self._marks.interrupts.pop(task.id, None)
@@ -380,7 +379,7 @@ class Execution:
                 raise live.fail(LeaseLost("the run is paused, or its worker stops", "LEASE_LOST"))
         elif live.root.closed:
             live.check()
-        async with keeping_failure(live, node, task):
+        async with error_handlers.around(live, parent, node, task):
             result = await self._execute(node, task)
         await self._skipped.note_caught(node)
         await node.calls.finish_writes()

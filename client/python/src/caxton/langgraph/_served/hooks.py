@@ -254,7 +254,7 @@ async def _run(
 ) -> Any:
     configurable, is_call = task.config["configurable"], task.path[-1] is True
     # A subgraph inside an error handler inherits its config.
-    handled = configurable[_NODE_ERROR].error if _HANDLER in task.path[-2:] else None
+    handled = configurable[_NODE_ERROR].error if task.path[-2:] == (_HANDLER, False) else None
     if handled is not None and task.writes:
         return None  # LangGraph has restored the handler's result, but would run it again.
     runtime = configurable[_RUNTIME]
@@ -289,7 +289,7 @@ async def _run(
         except Exception as error:
             if error is handled:
                 # LangGraph would ignore this object, and end the graph as if its work were done.
-                raise _twin(error) from error.__cause__
+                raise _twin(error) from error.__cause__ or error.__context__
             raise
         # LangGraph would save and then ignore these, which would look like a removed node.
         for index, each in reversed([*enumerate(task.writes)]):
@@ -323,6 +323,7 @@ async def _run(
             ],
             code=_code(node.bound) if node else None,
             has_error_handler=bool(node and node.error_handler_node),
+            is_error_handler=handled is not None,
             is_call=is_call,
             is_hidden=TAG_HIDDEN in (task.config.get("tags") or ()),
             is_saved=bool(loop.checkpointer),

@@ -35,6 +35,7 @@ class Task:
     # That of the node's own function, if it has one.
     code: CodeType | None
     has_error_handler: bool
+    is_error_handler: bool
     is_call: bool
     is_hidden: bool
     is_saved: bool

@@ -11,19 +11,22 @@ from caxton.langgraph._served.hooks import is_shared
 from caxton.langgraph._served.identity import fingerprint, lasting_parts
 from caxton.langgraph._served.nodes import Node, Visit
 
+_VISITS = "visits"
+
 
 def visit(
     live: Invocation, caller: Node, namespace: str, number: int, input: Any
 ) -> tuple[str, int]:
     """Returns the namespace and the number as they would be without any retry."""
-    calls = caller.owner.calls
-    keys = caller.outermost_calls().inner[caller.call_key(calls.slots["graph", number])]
+    calls, outer = caller.owner.calls, caller.outermost_calls()
+    call = caller.call_key(calls.slots["graph", number])
     namespace, number = _renumbered(caller, namespace), calls.first_number(number)
     caller.visits[f"{namespace}|{number}" if number else namespace] = Visit(
-        lasting_parts(input)[0] or fingerprint(input)[:16],
-        any(has_acted(live, key) for key in [*keys]),
-        caller.round().rounds > 1,
+        [*filter(None, (fingerprint(input)[:16], lasting_parts(input)[0]))],
+        any(has_acted(live, key) for key in [*outer.inner[call]]),
+        caller.round().rounds > 1 and call in outer.inner[_VISITS],
     )
+    outer.note_inner(_VISITS, {call: True})
     return namespace, number
 
 

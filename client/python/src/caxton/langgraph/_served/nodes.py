@@ -78,8 +78,8 @@ class Place(NamedTuple):
 class Visit(NamedTuple):
     """A call of a subgraph that has a memory."""
 
-    # A digest of its input, without the current time.
-    input: str
+    # Digests of its input, with and without the current time.
+    input: list[str]
     has_acted: bool
     is_retry: bool
 
@@ -142,6 +142,8 @@ class Node:
         self.first_steps: dict[str, int] = {}
         # For each such graph, the operations whose failures have ended nodes of its current step.
         self.failed_keys: dict[str, set[str]] = {}
+        # The notes of its inner nodes whose error handlers are due, by checkpoint and position.
+        self.handled: dict[str, Calls] = {}
         self._round = Round(f"node-{key[:12]}/", 1)
 
     @property
