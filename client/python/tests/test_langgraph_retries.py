@@ -372,6 +372,28 @@ def test_a_retry_asks_again_if_a_message_has_changed(app, notifies):
     assert pay.calls == []
 
 
+def test_a_new_approval_does_not_get_the_receipt_of_an_earlier_one(app):
+    pay, amounts = Provider("mail"), [200, 100]
+
+    @task
+    async def draft():
+        return amounts.pop()
+
+    async def node(state):
+        interrupt(f"Pay {(amount := await draft())}?")
+        await current_run().effect("pay", pay.send, amount)
+        await pay("mail")
+
+    graph = StateGraph(State).add_node("n", node, retry_policy=RETRY).add_edge(START, "n")
+    served = serve_graph(app, graph.compile(), name="g", attempts=1)
+    with app.worker():
+        answer(run := served.submit_sync({"items": []}), "yes")
+        answer(run, "yes")
+        with pytest.raises(RunFailed, match="finished under an earlier answer"):
+            run.result_sync(30)
+    assert pay.calls == [100]
+
+
 def test_a_task_whose_input_changes_in_each_retry_is_not_asked_about_endlessly(app):
     pay, drafts = Provider("mail"), itertools.count()
 

@@ -43,6 +43,7 @@ class Answers:
         self, run: Run, serde: SerializerProtocol, handler: InterruptHandler, by_value: bool
     ) -> None:
         self.known: dict[str, Any] = {}
+        self._outcomes: dict[str, int] = {}
         self._by_asker: dict[str, list[_Id]] = {}
         self._run, self._serde, self._handler, self._by_value = run, serde, handler, by_value
         self._prefaces: dict[str, str] = {}
@@ -51,7 +52,7 @@ class Answers:
         for key, entry in list(self._run._live.history.entries.items()):
             if key.startswith("interrupt/") and key.endswith(_RECORD):
                 id, type, data = json.loads(await self._run.client._references.load(entry.result))
-                self._learn(id, self._serde.loads_typed((type, b64decode(data))))
+                self._learn(id, self._serde.loads_typed((type, b64decode(data))), entry.outcome)
 
     async def ask(self, interrupt: Interrupt[Any]) -> None:
         scope = self._run.scope(f"interrupt/{digest(interrupt.id.encode())[:16]}")
@@ -60,10 +61,10 @@ class Answers:
         await scope._value(
             _RECORD, lambda: json.dumps([interrupt.id, type, b64encode(data).decode()])
         )
-        self._learn(interrupt.id, answer)
+        self._learn(interrupt.id, answer, self._run._live.history.seen)
 
-    def _learn(self, id: str, answer: Any) -> None:
-        self.known[id] = answer
+    def _learn(self, id: str, answer: Any, outcome: int) -> None:
+        self.known[id], self._outcomes[id] = answer, outcome
         if len(parts := id.split("-")) == len(_Id._fields):
             self._by_asker.setdefault(parts[1], []).append(_Id(*parts))
 
@@ -86,6 +87,17 @@ class Answers:
                 "Compute the input in an earlier node or a step",
             )
 
+    def check_effect(self, node: Node, key: str) -> None:
+        """The recorded result would pass for that of the request which was approved last."""
+        entry = self._run._live.history.entries.get(key)
+        for each in node.lineage() if entry and not entry.failure else ():
+            if entry and any(entry.outcome in outcomes for outcomes in each.round().outdated):
+                raise FinalFailure(
+                    f"'{key}' has finished under an earlier answer, and node "
+                    f"'{'/'.join(each.path)}' has asked about another value since. Submit a new "
+                    "turn for any difference. Compute the value in an earlier node or a step"
+                )
+
     def take(self, node: Node, visit: str, value: Any, schema: Any) -> Any:
         """Implements `interrupt`."""
         if not node.is_saved:
@@ -107,6 +119,9 @@ class Answers:
             if not (id := next((each for each in ids if each not in own.used_answers), "")):
                 break
             own.used_answers.add(id)
+            if replaced := int((used := _Id(*id.split("-"))).changes):
+                oldest = "-".join(earlier[max(0, earlier.index(used) - replaced)])
+                own.outdated.append(range(self._outcomes[oldest], self._outcomes[id] + 1))
             answer = deepcopy(self.known[id])
             try:
                 return adapter.validate_python(answer) if adapter else answer

@@ -141,6 +141,7 @@ class Execution:
     def check(self, operation: Operation) -> None:
         if (node := calling_node()) and node.parent:
             self._restarts.check(node, operation)
+            self._answers.check_effect(node, operation.key)
             self._fork_path.check_effect(node, operation)
             check_key(self._live.history, node, operation.key)
             keep_handled_failure(

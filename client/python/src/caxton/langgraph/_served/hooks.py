@@ -22,6 +22,7 @@ from typing import Any
 from langchain_core.messages import BaseMessage, HumanMessage
 from langchain_core.runnables import RunnableConfig
 from langgraph.constants import TAG_HIDDEN
+from langgraph.errors import ParentCommand
 from langgraph.pregel import Pregel
 from langgraph.types import Command, interrupt
 
@@ -55,6 +56,7 @@ def install() -> None:
         hooks: list[tuple[Any, str, Any]] = [
             (runner, "arun_with_retry", _run),
             (runner, "run_with_retry", _on_thread(_run)),
+            (runner, "_panic_or_proceed", _end_step),
             (tools, "_arun_one", _run_tool),
             (tools, "_parse_input", _start_tools),
             (tools, "_run_one", _on_thread(_run_tool)),
@@ -227,6 +229,14 @@ def _tick(served: Host, plain: Any, loop: Any) -> Any:
             if part := _removed_part(loop, *write):
                 served.reject_removed(loop.config["configurable"].get("thread_id"), part)
     return plain(loop)
+
+
+def _end_step(_: Host, plain: Any, futures: set[Any], **options: Any) -> None:
+    """LangGraph raises only one exception, so a handoff could hide a failure or an interrupt."""
+    ended = (each for each in futures if each.done() and not each.cancelled())
+    if handoffs := {each for each in ended if isinstance(each.exception(), ParentCommand)}:
+        plain(futures - handoffs, **options)
+    plain(futures, **options)
 
 
 def _removed_part(loop: Any, channel: str, value: Any) -> str:

@@ -54,6 +54,8 @@ class Round(KeySpace):
         # The variables at the last interrupt with each value.
         self.variables: dict[str, Variables] = {}
         self.used_answers: set[str] = set()
+        # The outcomes between an answer that it has used and the one which that has replaced.
+        self.outdated: list[range] = []
         self.raised: dict[str, Interrupt[Any]] = {}
 
 
