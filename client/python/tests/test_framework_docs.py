@@ -15,5 +15,7 @@ def test_examples_print_what_their_comments_say(caxton_server, tmp_path, capsys,
     for number, example in enumerate(examples):
         script = tmp_path / f"example{number}.py"
         script.write_text(example)
-        runpy.run_path(str(script))
+        for name, test in runpy.run_path(str(script)).items():
+            if name.startswith("test_"):
+                test(caxton_server)
         assert capsys.readouterr().out.splitlines() == re.findall(r"print\(.*  # (.*)", example)
