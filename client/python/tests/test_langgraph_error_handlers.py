@@ -97,3 +97,23 @@ def test_a_resume_retries_the_node_unless_its_handler_has_acted(app, source, und
         else:
             assert run.result_sync(30)["items"] == ["card"]
     assert pay.calls == ["undo" if undoes else "card"]
+
+
+def test_a_node_does_not_try_again_if_its_handler_has_paid_in_an_earlier_attempt(app):
+    pay, errors, attempts = Provider(), [ConnectionError()], iter(range(9))
+
+    async def charge(state):
+        if errors:
+            raise errors.pop()
+        await pay("card")
+
+    async def fall_back(state):
+        if (attempt := next(attempts)) != 1:
+            await pay("bank")
+        if attempt < 2:
+            raise ConnectionError
+
+    served = serve_graph(app, handled(charge, fall_back), name="g")
+    with app.worker():
+        served.submit_sync({"items": []}).result_sync(60)
+    assert pay.calls == ["bank"]

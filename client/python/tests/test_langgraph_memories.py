@@ -3,6 +3,7 @@
 import asyncio
 import random
 from contextlib import suppress
+from itertools import count
 
 import pytest
 from langchain.agents.middleware import ToolRetryMiddleware
@@ -12,7 +13,7 @@ from langgraph.types import interrupt
 from test_langgraph_retries import RETRY, Provider, as_tool, as_unit, retried
 from test_langgraph_serving import State, answer
 
-from caxton import current_run
+from caxton import RunFailed, current_run
 from caxton.langgraph import serve_graph
 
 TURNS = 3
@@ -139,3 +140,18 @@ def test_a_retry_repeats_no_visit_that_a_later_one_has_followed(app, stops):
     retried(app, node)
     assert pay.calls == ["a-1", "a-2" if stops else "a-3", "mail"]
     assert results[-1] == ["first", *["ok"] * (not stops), "second", "ok"]
+
+
+def test_another_input_after_an_answer_fails_the_run(app):
+    graph, drafts = (
+        StateGraph(State).add_node("ask", lambda _: interrupt("Fine?") and None),
+        count(),
+    )
+    graph = graph.add_edge(START, "ask").compile(checkpointer=True)
+
+    async def node(state):
+        await graph.ainvoke({"items": [next(drafts)]})
+        raise ConnectionError
+
+    with pytest.raises(RunFailed, match="another input in each retry"):
+        take_turns(app, node, RETRY, asks=True)

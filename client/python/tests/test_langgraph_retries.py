@@ -372,16 +372,21 @@ def test_a_retry_asks_again_if_a_message_has_changed(app, notifies):
     assert pay.calls == []
 
 
-def test_a_new_approval_does_not_get_the_receipt_of_an_earlier_one(app):
+@pytest.mark.parametrize("in_task", [False, True])
+def test_a_new_approval_does_not_get_the_receipt_of_an_earlier_one(app, in_task):
     pay, amounts = Provider("mail"), [200, 100]
 
     @task
     async def draft():
         return amounts.pop()
 
+    async def approve(amount):
+        interrupt(f"Pay {amount}?")
+
     async def node(state):
-        interrupt(f"Pay {(amount := await draft())}?")
+        await (task(approve) if in_task else approve)(amount := await draft())
         await current_run().effect("pay", pay.send, amount)
+        interrupt("Mail?")
         await pay("mail")
 
     graph = StateGraph(State).add_node("n", node, retry_policy=RETRY).add_edge(START, "n")
@@ -389,9 +394,29 @@ def test_a_new_approval_does_not_get_the_receipt_of_an_earlier_one(app):
     with app.worker():
         answer(run := served.submit_sync({"items": []}), "yes")
         answer(run, "yes")
+        answer(run, "yes")
         with pytest.raises(RunFailed, match="finished under an earlier answer"):
             run.result_sync(30)
     assert pay.calls == [100]
+
+
+def test_a_further_question_in_a_retry_replaces_no_answer(app):
+    pay = Provider("mail")
+
+    async def node(state):
+        if not pay.down:
+            interrupt("Try again?")
+        interrupt("Pay?")
+        await pay("card")
+        await pay("mail")
+
+    graph = StateGraph(State).add_node("n", node, retry_policy=RETRY).add_edge(START, "n")
+    served = serve_graph(app, graph.compile(), name="g", attempts=1)
+    with app.worker():
+        answer(run := served.submit_sync({"items": []}), "yes")
+        answer(run, "yes")
+        run.result_sync(30)
+    assert pay.calls == ["card", "mail"]
 
 
 def test_a_task_whose_input_changes_in_each_retry_is_not_asked_about_endlessly(app):

@@ -45,6 +45,7 @@ class Answers:
         self.known: dict[str, Any] = {}
         self._outcomes: dict[str, int] = {}
         self._by_asker: dict[str, list[_Id]] = {}
+        self._by_node: dict[str, list[_Id]] = {}
         self._run, self._serde, self._handler, self._by_value = run, serde, handler, by_value
         self._prefaces: dict[str, str] = {}
 
@@ -67,6 +68,7 @@ class Answers:
         self.known[id], self._outcomes[id] = answer, outcome
         if len(parts := id.split("-")) == len(_Id._fields):
             self._by_asker.setdefault(parts[1], []).append(_Id(*parts))
+            self._by_node.setdefault(parts[0], []).append(_Id(*parts))
 
     def release_a_node(self, interrupts: Iterable[Interrupt[Any]]) -> bool:
         """A node needs all its answers, because it would repeat its approved calls otherwise."""
@@ -89,14 +91,25 @@ class Answers:
 
     def check_effect(self, node: Node, key: str) -> None:
         """The recorded result would pass for that of the request which was approved last."""
-        entry = self._run._live.history.entries.get(key)
-        for each in node.lineage() if entry and not entry.failure else ():
-            if entry and any(entry.outcome in outcomes for outcomes in each.round().outdated):
-                raise FinalFailure(
-                    f"'{key}' has finished under an earlier answer, and node "
-                    f"'{'/'.join(each.path)}' has asked about another value since. Submit a new "
-                    "turn for any difference. Compute the value in an earlier node or a step"
-                )
+        if not (entry := self._run._live.history.entries.get(key)) or entry.failure:
+            return
+        for each in node.lineage():
+            for outcome, earlier, used in each.round().changed_requests:
+                if any(self._outcomes[id] < entry.outcome <= outcome for id in {*earlier} - used):
+                    raise FinalFailure(
+                        f"'{key}' has finished under an earlier answer, and node "
+                        f"'{'/'.join(each.path)}' has asked about another value since. Submit a "
+                        "new turn for any difference, and compute the value in a step"
+                    )
+
+    def _note_change(self, node: Node, id: _Id) -> None:
+        """A task with another input is another asker, and its caller may pay."""
+        own, is_new_asker = node.round(), bool(node.owner.input_changes)
+        if int(id.changes) or is_new_asker:
+            earlier = self._by_node[id.node] if is_new_asker else self._by_asker[id.asker]
+            change = self._outcomes["-".join(id)], [*map("-".join, earlier)], own.used_answers
+            payer = node.parent if node.is_call and node.parent else node
+            payer.round().changed_requests.append(change)
 
     def take(self, node: Node, visit: str, value: Any, schema: Any) -> Any:
         """Implements `interrupt`."""
@@ -119,9 +132,7 @@ class Answers:
             if not (id := next((each for each in ids if each not in own.used_answers), "")):
                 break
             own.used_answers.add(id)
-            if replaced := int((used := _Id(*id.split("-"))).changes):
-                oldest = "-".join(earlier[max(0, earlier.index(used) - replaced)])
-                own.outdated.append(range(self._outcomes[oldest], self._outcomes[id] + 1))
+            self._note_change(node, _Id(*id.split("-")))
             answer = deepcopy(self.known[id])
             try:
                 return adapter.validate_python(answer) if adapter else answer

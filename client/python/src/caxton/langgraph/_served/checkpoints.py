@@ -42,6 +42,10 @@ TURN, _NOTES = "caxton_turn", "__caxton_calls__"
 EDITS = ("update", "fork")
 _STOPS = (INTERRUPT, ERROR)
 _INPUT = "caxton_input"
+_ANSWERED = (
+    "a subgraph that has checkpointer=True gets another input in each retry, so no answer to its "
+    "interrupt() lasts. Compute the input in an earlier node or a step"
+)
 _OVERTAKEN = (
     "a retry cannot continue the unfinished call of a subgraph that has checkpointer=True, because "
     "another call has used its memory since. Retry inside that subgraph, or remove its memory"
@@ -203,6 +207,8 @@ class _MarkingSaver(CaxtonSaver):
                     owner, _, number = task_id.partition("+")
                     marks.notes.setdefault(owner, {})[int(number)] = value
             return found
+        if is_own and visit and visit.has_answer:
+            raise marks.run._fail(FinalFailure(_ANSWERED))
         if namespace and marks.is_fork and not is_own:
             problem = "a fork cannot rewind a subgraph that has checkpointer=True"
             raise marks.run._fail(FinalFailure(f"{problem}. Submit a new turn instead"))

@@ -53,6 +53,10 @@ def note_answer(node: Node) -> None:
             node.outermost_calls().note_inner(_ANSWERS, {each.turn.call: each.turn.step})
 
 
+def is_answered(caller: Node, call: str) -> bool:
+    return call in caller.outermost_calls().inner[_ANSWERS]
+
+
 def is_binding(live: Invocation, node: Node, in_its_step: bool = False) -> bool:
     """Whether an effect that may have acted, or was approved, has followed it in its graph."""
     if not node.turn:

@@ -45,13 +45,25 @@ async def _releasing_failure(live: Invocation, handler: Node, calls: Calls) -> A
     try:
         yield
     except Exception as error:
-        is_used = handler.has_answer or handler.calls.slots or isinstance(error, GraphBubbleUp)
         if not (
-            is_used or live.root.closed or any(has_acted(live, k) for k in handler.round().keys)
+            isinstance(error, GraphBubbleUp) or live.root.closed or _may_have_acted(live, handler)
         ):
             calls.note(_NOTE, None)
             await calls.flush()
         raise
+
+
+def _may_have_acted(live: Invocation, handler: Node) -> bool:
+    """An earlier execution may have got further than this one."""
+    keys = {
+        *handler.round().keys,
+        *(k for k in [*live.history.entries] if k.startswith(handler.prefix)),
+    }
+    return (
+        handler.has_answer
+        or bool(handler.calls.slots or handler.calls.unclaimed)
+        or any(has_acted(live, key) for key in keys)
+    )
 
 
 @asynccontextmanager

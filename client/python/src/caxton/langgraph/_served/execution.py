@@ -20,7 +20,7 @@ from caxton._engine.scope import Operation
 from caxton._log import describe
 from caxton._runtime import is_blocking, run_sync
 from caxton.errors import FinalFailure, HandlerExit, LeaseLost, OperationFailed
-from caxton.langgraph._served import decisions, draining, error_handlers, hooks, memories
+from caxton.langgraph._served import decisions, draining, error_handlers, handoffs, hooks, memories
 from caxton.langgraph._served.answers import Answers
 from caxton.langgraph._served.calls import REORDERED
 from caxton.langgraph._served.channels import RETURN
@@ -322,7 +322,8 @@ class Execution:
         with self._running(parent, node):
             if slot.place:
                 await calls.flush()
-            result = await execute()
+            async with handoffs.after_other_tools(self._live, parent, node):
+                result = await execute()
             for own in node.round().keys:
                 self._failures.raised.pop(own, None)
             await self._store_output(node)

@@ -6,7 +6,7 @@ It contains the numbers of the calls that lead there, and a retry gives each cal
 from typing import Any
 
 from caxton._engine.invocation import Invocation
-from caxton.langgraph._served.decisions import has_acted
+from caxton.langgraph._served.decisions import has_acted, is_answered
 from caxton.langgraph._served.hooks import is_shared
 from caxton.langgraph._served.identity import fingerprint, lasting_parts
 from caxton.langgraph._served.nodes import Node, Visit
@@ -24,6 +24,7 @@ def visit(
     caller.visits[f"{namespace}|{number}" if number else namespace] = Visit(
         [*filter(None, (fingerprint(input)[:16], lasting_parts(input)[0]))],
         any(has_acted(live, key) for key in [*outer.inner[call]]),
+        is_answered(caller, call),
         caller.round().rounds > 1 and call in outer.inner[_VISITS],
     )
     outer.note_inner(_VISITS, {call: True})
@@ -33,7 +34,7 @@ def visit(
 def _renumbered(caller: Node, namespace: str) -> str:
     parts = namespace.split("|")
     for node in () if caller.is_foreign else caller.lineage():
-        if node.namespace == node.task_id or not node.parent:
+        if node.is_call or not node.parent:
             continue  # A task has no namespace of its own.
         if is_shared(node.namespace):
             break

@@ -54,8 +54,10 @@ class Round(KeySpace):
         # The variables at the last interrupt with each value.
         self.variables: dict[str, Variables] = {}
         self.used_answers: set[str] = set()
-        # The outcomes between an answer that it has used and the one which that has replaced.
-        self.outdated: list[range] = []
+        # For each changed request: its answer's outcome, the earlier answers, and those in use.
+        self.changed_requests: list[tuple[int, list[str], set[str]]] = []
+        # The exceptions of its tools, with their times.
+        self.tool_errors: list[tuple[float, BaseException]] = []
         self.raised: dict[str, Interrupt[Any]] = {}
 
 
@@ -83,6 +85,7 @@ class Visit(NamedTuple):
     # Digests of its input, with and without the current time.
     input: list[str]
     has_acted: bool
+    has_answer: bool
     is_retry: bool
 
 
@@ -128,7 +131,7 @@ class Node:
         self.checked_steps: set[str] = set()
         # By its number, the turn that each call of a foreign graph runs, and its first step.
         self._turns: dict[int, tuple[str, int]] = {}
-        self.is_saved = True
+        self.is_saved, self.is_call = True, False
         self.has_failed = self.has_response = self.tool_has_failed = False
         self.has_unrecorded_call = self.has_answer = False
         self.tool_count = self.ended_children = 0
@@ -255,7 +258,7 @@ class Node:
             steps = self.place.steps | {task.checkpoint_id: node.key}
             node.place = Place(self.place.requests, steps, task.code)
         node._in_try = slot not in self._middleware_calls if slot else not self._is_in_middleware()
-        node.input = task.input
+        node.input, node.is_call = task.input, task.is_call
         node.namespace = task.id if task.is_call else task.namespace
         if isinstance(task.position[0], int):
             node._subject = task.input
