@@ -505,3 +505,25 @@ def test_a_field_that_each_turn_drafts_and_revises_is_no_conflict(app):
     )
     overtaken(app, graph, {"name": "a"}, {"name": "b"})
     assert graph.get_state(THREAD).values["receipt"] == "b!"
+
+
+def test_a_fork_reuses_the_tools_that_finished_before_and_after_a_later_turn(app):
+    fail, sent = fail_once(FinalFailure("no")), []
+
+    def work(healthy: bool) -> str:
+        """Works."""
+        sent.append(healthy or fail())
+        return "worked"
+
+    served = serve_graph(app, create_agent(ScriptedChat(), [work]), name="g")
+    with app.worker():
+        thread = served.options(ordering_key="t")
+        run = thread.submit_sync(calling(*(("work", {"healthy": n != 1}) for n in range(3))))
+        with pytest.raises(RunFailed):
+            run.result_sync(30)
+        thread.call_sync(calling())
+        run.resume_sync()
+        run.result_sync(30)
+        last = [each.key for each in run.history_sync() if each.key.startswith("node/model")][-1]
+        assert run.fork_sync(last).result_sync(30)["messages"][-1]["content"] == "All done."
+    assert len(sent) == 3

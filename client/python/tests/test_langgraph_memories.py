@@ -8,7 +8,7 @@ from itertools import count
 import pytest
 from langchain.agents.middleware import ToolRetryMiddleware
 from langgraph.func import task
-from langgraph.graph import START, StateGraph
+from langgraph.graph import END, START, StateGraph
 from langgraph.types import interrupt
 from test_langgraph_retries import RETRY, Provider, as_tool, as_unit, retried
 from test_langgraph_serving import State, answer
@@ -155,3 +155,32 @@ def test_another_input_after_an_answer_fails_the_run(app):
 
     with pytest.raises(RunFailed, match="another input in each retry"):
         take_turns(app, node, RETRY, asks=True)
+
+
+@pytest.mark.parametrize("turn", [pytest.param(0, marks=pytest.mark.long), 1])
+def test_a_fork_has_the_memory_of_its_starting_point(app, turn):
+    pay, rejections = Provider(), 0
+    memory = instalments(pay, "a")
+
+    async def visit(state):
+        return {"items": (await memory.ainvoke({"items": []}))["items"][-1:]}
+
+    graph = StateGraph(State).add_node(visit).add_edge(START, "visit")
+    graph.add_conditional_edges("visit", lambda state: "visit" if len(state["items"]) % 2 else END)
+    served = serve_graph(app, graph.compile(), name="g").options(ordering_key="t")
+    with app.worker():
+        runs = [served.submit_sync({"items": []}) for _ in range(3)]
+        expected, run = [each.result_sync(30) for each in runs][turn], runs[turn]
+        for entry in run.history_sync():
+            preview = run.preview_fork_sync(entry.key)
+            repeated = [
+                e.key.partition("/")[2] for e in preview if e.kind == "effect" and not e.reused
+            ]
+            pay.calls.clear()
+            try:
+                assert run.fork_sync(entry.key).result_sync(30) == expected
+                assert pay.calls == repeated
+            except RunFailed as error:
+                assert (turn, pay.calls, "cannot tell what" in str(error)) == (0, [], True)
+                rejections += 1
+    assert rejections <= 6

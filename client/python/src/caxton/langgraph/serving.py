@@ -24,13 +24,14 @@ from caxton.langgraph._layout import own_thread
 from caxton.langgraph._served import hooks
 from caxton.langgraph._served.answers import Answers
 from caxton.langgraph._served.branches import merge_stopped
-from caxton.langgraph._served.checkpoints import INVOCATION, Marks, last_metadata
+from caxton.langgraph._served.checkpoints import Marks, last_metadata
 from caxton.langgraph._served.execution import BREAKPOINTS, REMOVED
 from caxton.langgraph._served.metering import Units, metered
 from caxton.langgraph._served.nodes import node_keys
 from caxton.langgraph._served.released import ReleasedTurn
 from caxton.langgraph._served.request import parse, stream_modes
 from caxton.langgraph._served.turn import Turn
+from caxton.langgraph._served.visits import INVOCATION
 from caxton.langgraph.interrupts import InterruptHandler, ask_person
 from caxton.langgraph.results import fitted
 from caxton.langgraph.saver import CaxtonSaver

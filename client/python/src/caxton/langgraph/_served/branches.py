@@ -18,16 +18,10 @@ from caxton.errors import CaxtonError, FinalFailure, NotFound
 from caxton.langgraph._layout import Head, Write
 from caxton.langgraph._served import merges
 from caxton.langgraph._served.channels import is_delta, lasting, read_state, snapshot, state_writes
-from caxton.langgraph._served.checkpoints import (
-    EDITS,
-    INVOCATION,
-    TURN,
-    Marks,
-    last_metadata,
-    refusal,
-)
+from caxton.langgraph._served.checkpoints import EDITS, Marks, last_metadata, refusal
 from caxton.langgraph._served.later_writes import later_writes
 from caxton.langgraph._served.unanswered import close_tool_calls
+from caxton.langgraph._served.visits import INVOCATION, TURN
 
 _START, _KEPT, _LOST = "caxton_start", "caxton_kept", "caxton_lost"
 _REPORT = "merge-conflict"

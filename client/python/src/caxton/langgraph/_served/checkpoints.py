@@ -31,25 +31,16 @@ from caxton.langgraph._served.channels import (
 )
 from caxton.langgraph._served.counters import Counts
 from caxton.langgraph._served.host import Task
-from caxton.langgraph._served.nodes import Node, Visit, current_node
+from caxton.langgraph._served.nodes import Node, current_node
 from caxton.langgraph._served.unanswered import close_tool_calls
+from caxton.langgraph._served.visits import INPUT, INVOCATION, TURN, Visits, asks_anew
 from caxton.langgraph.saver import CaxtonSaver
 from caxton.run.run import Run
 
-INVOCATION, _STEP, _COUNTS = "caxton_invocation", "caxton_step", "caxton_counts"
-TURN, _NOTES = "caxton_turn", "__caxton_calls__"
+_STEP, _COUNTS, _NOTES = "caxton_step", "caxton_counts", "__caxton_calls__"
 # The sources of the checkpoints that update_state writes.
 EDITS = ("update", "fork")
 _STOPS = (INTERRUPT, ERROR)
-_INPUT = "caxton_input"
-_ANSWERED = (
-    "a subgraph that has checkpointer=True gets another input in each retry, so no answer to its "
-    "interrupt() lasts. Compute the input in an earlier node or a step"
-)
-_OVERTAKEN = (
-    "a retry cannot continue the unfinished call of a subgraph that has checkpointer=True, because "
-    "another call has used its memory since. Retry inside that subgraph, or remove its memory"
-)
 
 
 @dataclass
@@ -69,6 +60,8 @@ class Marks:
     deltas: dict[str, Any] = field(default_factory=dict)
     # The namespace that stands in for the root's after later turns; see `branches`.
     branch: str = ""
+    # The ids of the turn that this one is a fork of.
+    original: dict[str, Any] | None = None
     # The notes from before a fork, by node key.
     _inherited: dict[str, Notes] = field(default_factory=dict)
 
@@ -129,13 +122,6 @@ def refusal(reason: str) -> FinalFailure:
     )
 
 
-def _asks_anew(visit: Visit | None, last: dict[str, Any]) -> bool:
-    """A retry's changed input is a further request, unless the first one has led to an effect."""
-    if not (visit and visit.is_retry and visit.input) or visit.has_acted:
-        return False
-    return {*visit.input}.isdisjoint(last.get(_INPUT) or visit.input)
-
-
 async def last_metadata(
     saver: CaxtonSaver, config: RunnableConfig, before: RunnableConfig | None = None
 ) -> dict[str, Any]:
@@ -179,10 +165,14 @@ class _MarkingSaver(CaxtonSaver):
         marks = self._marks
         node, namespace = self._caller(config)
         visit = node.visits.get(namespace) if node else None
-        place = config
-        if node and visit and (visit.is_retry or visit.has_acted):
-            place = await self._own_visit(config, node, visit)
-        if found := await super().aget_tuple(marks.stored(place)):
+        place: RunnableConfig | None = config
+        if node and visit:
+            try:
+                visits = Visits(marks.saver, config, marks.invocation, marks.original)
+                place = await visits.select(node.key[:12], visit)
+            except FinalFailure as rejection:
+                raise marks.run._fail(rejection) from None
+        if found := await super().aget_tuple(marks.stored(place)) if place else None:
             parent = found.parent_config and marks.shown(found.parent_config)
             found = found._replace(config=marks.shown(found.config), parent_config=parent)
         if node and node.parent:
@@ -194,7 +184,7 @@ class _MarkingSaver(CaxtonSaver):
         if last["source"] in EDITS:
             last = await last_metadata(self, marks.stored(config))
         is_own = last.get(INVOCATION) == marks.owner(node)
-        if is_own and not _asks_anew(visit, last):
+        if is_own and not asks_anew(visit, last):
             node.first_steps[namespace] = found.metadata["step"] - last[_STEP]
             if visit:
                 hooks.resume(config)
@@ -207,11 +197,6 @@ class _MarkingSaver(CaxtonSaver):
                     owner, _, number = task_id.partition("+")
                     marks.notes.setdefault(owner, {})[int(number)] = value
             return found
-        if is_own and visit and visit.has_answer:
-            raise marks.run._fail(FinalFailure(_ANSWERED))
-        if namespace and marks.is_fork and not is_own:
-            problem = "a fork cannot rewind a subgraph that has checkpointer=True"
-            raise marks.run._fail(FinalFailure(f"{problem}. Submit a new turn instead"))
         if marks.branch and not is_own:
             async for head, _ in self._find(config):
                 if self._load(head.metadata).get(INVOCATION) == marks.owner(node):
@@ -231,25 +216,6 @@ class _MarkingSaver(CaxtonSaver):
             versions[channel] = self.get_next_version(versions[channel], None)
         return found
 
-    async def _own_visit(self, config: RunnableConfig, node: Node, visit: Visit) -> RunnableConfig:
-        """Selects the call's last checkpoint, if later calls of this turn have used the memory."""
-        marks, is_newest = self._marks, True
-        async for head, _ in self._find(config):
-            if (metadata := self._load(head.metadata)).get(TURN) != marks.invocation:
-                break
-            if metadata.get(INVOCATION) == marks.owner(node):
-                if is_newest or _asks_anew(visit, metadata):
-                    break
-                own: RunnableConfig = {
-                    "configurable": config["configurable"] | {"checkpoint_id": head.id}
-                }
-                saved = await super().aget_tuple(own)
-                if saved and has_next_nodes(saved.checkpoint) and visit.is_retry:
-                    raise marks.run._fail(FinalFailure(_OVERTAKEN))
-                return own
-            is_newest = False
-        return config
-
     async def aput(
         self,
         config: RunnableConfig,
@@ -267,7 +233,7 @@ class _MarkingSaver(CaxtonSaver):
             if counts := marks.counts.get(namespace):
                 own[_COUNTS] = dict(counts)
             if visit:
-                own[_INPUT] = visit.input
+                own[INPUT] = visit.input
             run_id = config.get("metadata", {}).get("run_id", marks.run.id)
             metadata = cast(CheckpointMetadata, {**metadata, **own, "run_id": run_id})
             for channel, value in marks.repaired.pop(namespace, {}).items():

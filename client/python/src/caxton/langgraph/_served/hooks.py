@@ -35,6 +35,7 @@ from caxton.langgraph._served.host import Call, Host, Task
 from caxton.langgraph._served.identity import fingerprint, lasting_parts
 
 _RUNTIME, _CALL, _SCRATCHPAD = "__pregel_runtime", "__pregel_call", "__pregel_scratchpad"
+_REPLAY = "__pregel_replay_state"
 _NODE_ERROR, _HANDLER = "__pregel_node_error", "node_error_handler"
 # LangGraph recomputes these managed values whenever a graph resumes.
 _MANAGED = ("remaining_steps", "is_last_step")
@@ -180,6 +181,7 @@ def _start_graph(
         if graph.checkpointer is True:
             namespace = config["configurable"]["checkpoint_ns"]
             changes["checkpoint_ns"], number = served.visit_memory(namespace, number, input)
+            changes[_REPLAY] = None  # The saver selects the checkpoint of a fork.
         changes[_SCRATCHPAD] = replace(scratchpad, subgraph_counter=lambda: number)
         config = {**config, "configurable": config["configurable"] | changes}
     else:

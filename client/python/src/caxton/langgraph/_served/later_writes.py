@@ -8,7 +8,8 @@ from typing import Any
 from langchain_core.runnables import RunnableConfig
 
 from caxton.langgraph._pieces import Pieces, fetch
-from caxton.langgraph._served.checkpoints import TURN, Marks
+from caxton.langgraph._served.checkpoints import Marks
+from caxton.langgraph._served.visits import TURN
 
 
 @dataclass

@@ -33,7 +33,7 @@ class SavedWrites:
     async def read(self, place: dict[str, Any], task: Task) -> tuple[Writes, set[str]]:
         """Also returns the channels whose writes may not fit, because the input has changed."""
         with self._lock:
-            if not (loading := self._steps.get(id := place["checkpoint_id"])):
+            if not (loading := self._steps.get(id := _identity(place))):
                 loading = self._steps[id] = start_io(self._load(place, task.channels))
                 if len(self._steps) > _STEPS_MAX:
                     del self._steps[next(iter(self._steps))]
@@ -67,6 +67,11 @@ class SavedWrites:
         deltas = {name: each for name, each in channels.items() if is_delta(each)}
         rebuilt = await read_state(deltas, self._saver, saved) if deltas else {}
         return _Step(saved.checkpoint["channel_values"] | rebuilt, writes)
+
+
+def _identity(place: dict[str, Any]) -> str:
+    """A resumed turn's branch has a copy of a checkpoint with the same id."""
+    return f"{place['checkpoint_id']}/{place['checkpoint_ns']}"
 
 
 def _may_be_echo(written: Any, given: Any, current: Any) -> bool:

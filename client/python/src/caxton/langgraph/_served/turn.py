@@ -12,12 +12,13 @@ from caxton.errors import FinalFailure
 from caxton.langgraph._served.answers import Answers
 from caxton.langgraph._served.branches import DELETED, Branch
 from caxton.langgraph._served.channels import is_delta
-from caxton.langgraph._served.checkpoints import INVOCATION, Marks, last_metadata, marking, refusal
+from caxton.langgraph._served.checkpoints import Marks, last_metadata, marking, refusal
 from caxton.langgraph._served.execution import Execution
 from caxton.langgraph._served.request import Request
 from caxton.langgraph._served.restarts import Restarts
 from caxton.langgraph._served.streaming import Streams
 from caxton.langgraph._served.timeline import Timeline
+from caxton.langgraph._served.visits import INVOCATION
 from caxton.langgraph.saver import CaxtonSaver
 from caxton.run.run import Run
 
@@ -36,7 +37,7 @@ class Turn:
         self._saver, self._ids, self._request, self._answers = saver, ids, request, answers
         self._inherits = run._live.history.entries["thread"].reused
         if self._inherits or ids.get("is_fork"):
-            self._marks = Marks(run, run.id, run.id, is_fork=True, saver=saver)
+            self._marks = Marks(run, run.id, run.id, is_fork=True, saver=saver, original=ids)
         else:
             self._marks = Marks(run, ids["thread"], ids["invocation"], is_fork=False, saver=saver)
         self._marks.deltas = {n: c for n, c in graph.channels.items() if is_delta(c)}
