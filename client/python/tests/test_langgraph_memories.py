@@ -37,7 +37,7 @@ def take_turns(app, node, policy, asks=False):
     with app.worker():
         for _ in range(TURNS):
             run = served.submit_sync({"items": []})
-            if asks:
+            for _ in range(asks):
                 answer(run, "yes")
             run.result_sync(30)
 
@@ -142,7 +142,7 @@ def test_a_retry_repeats_no_visit_that_a_later_one_has_followed(app, stops):
     assert results[-1] == ["first", *["ok"] * (not stops), "second", "ok"]
 
 
-def test_another_input_after_an_answer_fails_the_run(app):
+def test_a_subgraph_whose_input_changes_in_each_retry_does_not_ask_endlessly(app):
     graph, drafts = (
         StateGraph(State).add_node("ask", lambda _: interrupt("Fine?") and None),
         count(),
@@ -154,7 +154,7 @@ def test_another_input_after_an_answer_fails_the_run(app):
         raise ConnectionError
 
     with pytest.raises(RunFailed, match="another input in each retry"):
-        take_turns(app, node, RETRY, asks=True)
+        take_turns(app, node, RETRY, asks=3)
 
 
 @pytest.mark.parametrize("turn", [pytest.param(0, marks=pytest.mark.long), 1])
@@ -184,3 +184,22 @@ def test_a_fork_has_the_memory_of_its_starting_point(app, turn):
                 assert (turn, pay.calls, "cannot tell what" in str(error)) == (0, [], True)
                 rejections += 1
     assert rejections <= 6
+
+
+@pytest.mark.parametrize("turns", [1, 2])
+def test_a_fork_that_takes_another_path_has_the_memory_from_before_the_turn(app, turns):
+    pay, detours = Provider(), []
+    memory = instalments(pay, "a")
+
+    async def visit(state):
+        await memory.ainvoke({"items": []})
+
+    graph = StateGraph(State).add_sequence([("detour", lambda _: None), visit])
+    graph.set_conditional_entry_point(lambda _: "detour" if detours else "visit")
+    served = serve_graph(app, graph.compile(), name="g").options(ordering_key="t")
+    with app.worker():
+        for _ in range(turns):
+            (run := served.submit_sync({"items": []})).result_sync(30)
+        detours.append(True)
+        run.fork_sync("thread").result_sync(30)
+    assert pay.calls[-2:] == pay.calls[-4:-2] == [f"a-{2 * turns - 2}", f"a-{2 * turns - 1}"]

@@ -372,19 +372,25 @@ def test_a_retry_asks_again_if_a_message_has_changed(app, notifies):
     assert pay.calls == []
 
 
-@pytest.mark.parametrize("in_task", [False, True])
-def test_a_new_approval_does_not_get_the_receipt_of_an_earlier_one(app, in_task):
+@pytest.mark.parametrize("way", ["plain", "task", "subgraph"])
+def test_a_new_approval_does_not_get_the_receipt_of_an_earlier_one(app, way):
     pay, amounts = Provider("mail"), [200, 100]
 
     @task
     async def draft():
         return amounts.pop()
 
-    async def approve(amount):
-        interrupt(f"Pay {amount}?")
+    async def approve(state):
+        interrupt(f"Pay {state['items']}?")
+
+    ask = {
+        "plain": approve,
+        "task": task(approve),
+        "subgraph": parallel(a=approve).compile().ainvoke,
+    }
 
     async def node(state):
-        await (task(approve) if in_task else approve)(amount := await draft())
+        await ask[way]({"items": [amount := await draft()]})
         await current_run().effect("pay", pay.send, amount)
         interrupt("Mail?")
         await pay("mail")

@@ -21,7 +21,7 @@ from caxton.langgraph._served.task_records import note_task
 from caxton.langgraph.interrupts import InterruptHandler
 from caxton.run.run import Run
 
-_CHANGES_MAX = 3
+CHANGES_MAX = 3
 _INVALID_MAX = 20
 _RECORD = "caxton-resume"
 
@@ -82,7 +82,7 @@ class Answers:
 
     def check_input_changes(self, node: Node) -> None:
         """Each answer starts the retries again, so the person could be asked endlessly."""
-        if node.owner.input_changes >= _CHANGES_MAX:
+        if node.owner.input_changes >= CHANGES_MAX:
             raise self._reject(
                 node,
                 "gets another input in each retry, so no answer to its interrupt() lasts. "
@@ -103,12 +103,12 @@ class Answers:
                     )
 
     def _note_change(self, node: Node, id: _Id) -> None:
-        """A task with another input is another asker, and its caller may pay."""
+        """A task or subgraph with another input is another asker, and its caller may pay."""
         own, is_new_asker = node.round(), bool(node.owner.input_changes)
         if int(id.changes) or is_new_asker:
             earlier = self._by_node[id.node] if is_new_asker else self._by_asker[id.asker]
             change = self._outcomes["-".join(id)], [*map("-".join, earlier)], own.used_answers
-            payer = node.parent if node.is_call and node.parent else node
+            payer = node.lineage()[-1] if is_new_asker else node
             payer.round().changed_requests.append(change)
 
     def take(self, node: Node, visit: str, value: Any, schema: Any) -> Any:
@@ -146,7 +146,7 @@ class Answers:
         id = "-".join(_Id(node.owner.key[:12], asker, same, similar, str(changes)))
         if problem:
             self._prefaces[id] = f"The last answer was invalid: {problem}\n\n"
-        elif changes >= _CHANGES_MAX:
+        elif changes >= CHANGES_MAX:
             raise self._reject(
                 node,
                 "passes another value to interrupt() each time that it runs, so no answer applies. "

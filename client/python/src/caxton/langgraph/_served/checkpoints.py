@@ -168,7 +168,9 @@ class _MarkingSaver(CaxtonSaver):
         place: RunnableConfig | None = config
         if node and visit:
             try:
-                visits = Visits(marks.saver, config, marks.invocation, marks.original)
+                visits = Visits(
+                    marks.saver, config, marks.run._live.history, marks.invocation, marks.original
+                )
                 place = await visits.select(node.key[:12], visit)
             except FinalFailure as rejection:
                 raise marks.run._fail(rejection) from None

@@ -55,15 +55,13 @@ async def _releasing_failure(live: Invocation, handler: Node, calls: Calls) -> A
 
 def _may_have_acted(live: Invocation, handler: Node) -> bool:
     """An earlier execution may have got further than this one."""
+    if handler.has_answer or handler.calls.slots or handler.calls.unclaimed:
+        return True
     keys = {
         *handler.round().keys,
         *(k for k in [*live.history.entries] if k.startswith(handler.prefix)),
     }
-    return (
-        handler.has_answer
-        or bool(handler.calls.slots or handler.calls.unclaimed)
-        or any(has_acted(live, key) for key in keys)
-    )
+    return any(has_acted(live, key) for key in keys)
 
 
 @asynccontextmanager

@@ -28,7 +28,7 @@ from caxton.langgraph._served.checkpoints import Marks
 from caxton.langgraph._served.counters import Counts, counting
 from caxton.langgraph._served.except_clauses import is_cleaning_up
 from caxton.langgraph._served.forks import ForkPath
-from caxton.langgraph._served.host import Call, Task
+from caxton.langgraph._served.host import Call, Task, Tools
 from caxton.langgraph._served.identity import fingerprint
 from caxton.langgraph._served.nodes import Node, calling_node, current_node, node_context
 from caxton.langgraph._served.restarts import Restarts
@@ -309,7 +309,7 @@ class Execution:
                 calls.note(f"after/{kind}/{number}", cause)
 
     async def run_tool(
-        self, call: Any, described: Call, execute: Callable[[], Awaitable[Any]]
+        self, call: Any, described: Call, tools: Tools, execute: Callable[[], Awaitable[Any]]
     ) -> Any:
         parent = current_node.get()
         slot = self._claim(described)
@@ -322,7 +322,7 @@ class Execution:
         with self._running(parent, node):
             if slot.place:
                 await calls.flush()
-            async with handoffs.after_other_tools(self._live, parent, node):
+            async with handoffs.after_other_tools(self._live, tools, node):
                 result = await execute()
             for own in node.round().keys:
                 self._failures.raised.pop(own, None)

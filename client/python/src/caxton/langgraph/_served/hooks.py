@@ -31,7 +31,7 @@ from caxton._log import log
 from caxton._runtime import blocking
 from caxton.langgraph._served import shapes
 from caxton.langgraph._served.channels import JOIN, SENDS, target
-from caxton.langgraph._served.host import Call, Host, Task
+from caxton.langgraph._served.host import Call, Host, Task, Tools
 from caxton.langgraph._served.identity import fingerprint, lasting_parts
 
 _RUNTIME, _CALL, _SCRATCHPAD = "__pregel_runtime", "__pregel_call", "__pregel_scratchpad"
@@ -44,8 +44,7 @@ _STATE_READERS = ("get_state", "aget_state", "get_state_history", "aget_state_hi
 
 
 host: ContextVar[Host | None] = ContextVar("caxton_graph", default=None)
-# The task or thread that has invoked a ToolNode, whose tools run in further ones.
-_tools_caller: ContextVar[object] = ContextVar("caxton_tools_caller", default=None)
+_tools: ContextVar[Tools | None] = ContextVar("caxton_tools", default=None)
 
 
 @cache
@@ -110,23 +109,21 @@ def _caller() -> object:
 
 def _start_tools(_: Host, plain: Callable[..., Any], *args: Any) -> Any:
     pass_on_variables()
-    _tools_caller.set(_caller())
+    _tools.set(Tools(_caller()))
     return plain(*args)
 
 
 async def _run_tool(
     served: Host, plain: Callable[..., Any], node: Any, call: Any, *args: Any
 ) -> Any:
-    name, runtime = call["name"], args[-1]
+    name, runtime, tools = call["name"], args[-1], _tools.get() or Tools(None)
     state = _fields(runtime.state)
     # A middleware sees the whole state, and may supply the tool.
     code = node.tools_by_name.get(name), node._wrap_tool_call, node._awrap_tool_call
     captured = *code, state, _last_request(state), runtime.context, *_settings(runtime.config)
     injected = _injected(node._injected_args.get(name), state, runtime.context)
-    described = Call(
-        "tool", [name, call["args"]], call["id"], _tools_caller.get(), captured, injected
-    )
-    return await served.run_tool(call, described, lambda: plain(node, call, *args))
+    described = Call("tool", [name, call["args"]], call["id"], tools.caller, captured, injected)
+    return await served.run_tool(call, described, tools, lambda: plain(node, call, *args))
 
 
 def _fields(state: Any) -> dict[str, Any]:

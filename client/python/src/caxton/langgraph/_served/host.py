@@ -2,7 +2,7 @@
 
 from collections.abc import Awaitable, Callable, Sequence
 from contextlib import ExitStack
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from types import CodeType
 from typing import Any, NamedTuple, Protocol
 
@@ -76,6 +76,16 @@ class Task:
         }
 
 
+@dataclass
+class Tools:
+    """The calls of one execution of a ToolNode."""
+
+    # The task or thread that has invoked it, whose tools run in further ones.
+    caller: object
+    running: set[object] = field(default_factory=set)
+    errors: list[BaseException] = field(default_factory=list)
+
+
 class Call(NamedTuple):
     """What tells a node's call of a task, subgraph or tool from its others."""
 
@@ -94,7 +104,7 @@ class Call(NamedTuple):
 class Host(Protocol):
     async def run(self, task: Task) -> Any: ...
     async def run_tool(
-        self, call: Any, described: Call, execute: Callable[[], Awaitable[Any]]
+        self, call: Any, described: Call, tools: Tools, execute: Callable[[], Awaitable[Any]]
     ) -> Any: ...
     def call(self, call: Call, start: Callable[[int], Any], is_async: bool) -> Any: ...
     def round(self) -> int: ...

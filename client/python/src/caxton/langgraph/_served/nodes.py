@@ -56,8 +56,6 @@ class Round(KeySpace):
         self.used_answers: set[str] = set()
         # For each changed request: its answer's outcome, the earlier answers, and those in use.
         self.changed_requests: list[tuple[int, list[str], set[str]]] = []
-        # The exceptions of its tools, with their times.
-        self.tool_errors: list[tuple[float, BaseException]] = []
         self.raised: dict[str, Interrupt[Any]] = {}
 
 

@@ -1,12 +1,15 @@
 """Selects the checkpoint from which a call of a subgraph with checkpointer=True continues."""
 
+import json
 from collections.abc import AsyncIterator
 from dataclasses import dataclass
 from typing import Any
 
 from langchain_core.runnables import RunnableConfig
 
+from caxton._engine.history import History
 from caxton.errors import FinalFailure
+from caxton.langgraph._served.answers import CHANGES_MAX
 from caxton.langgraph._served.channels import has_next_nodes
 from caxton.langgraph._served.nodes import Visit
 from caxton.langgraph.saver import CaxtonSaver
@@ -38,6 +41,7 @@ def asks_anew(visit: Visit | None, last: dict[str, Any]) -> bool:
 class Visits:
     saver: CaxtonSaver
     config: RunnableConfig
+    history: History
     turn: str
     original: dict[str, Any] | None
 
@@ -46,7 +50,7 @@ class Visits:
         if self.original:
             newest = await anext(self._heads(self.config), None)
             if not newest or newest[1].get(TURN) != self.turn:
-                return await self._before_original(node, self.original)
+                return await self._at_fork(node, self.original)
         return await self._own(node, visit) if visit.is_retry or visit.has_acted else self.config
 
     async def _own(self, node: str, visit: Visit) -> RunnableConfig:
@@ -56,7 +60,8 @@ class Visits:
             if metadata.get(TURN) != self.turn:
                 break
             if metadata.get(INVOCATION) == self.turn + node:
-                if (is_anew := asks_anew(visit, metadata)) and visit.has_answer:
+                is_anew = asks_anew(visit, metadata)
+                if is_anew and visit.has_answer and await self._count_requests(node) >= CHANGES_MAX:
                     raise FinalFailure(_ANSWERED)
                 if is_newest or is_anew:
                     break
@@ -67,22 +72,30 @@ class Visits:
             is_newest = False
         return self.config
 
-    async def _before_original(self, node: str, ids: dict[str, Any]) -> RunnableConfig | None:
-        """Returns the memory as the original found it at this call."""
-        base, is_found, has_others = "", False, False
-        async for id, metadata in self._heads(self._at(thread_id=ids["thread"])):
-            if metadata.get(INVOCATION) == ids["invocation"] + node:
-                base, is_found = "", True
-                continue
-            has_others |= metadata.get(TURN) == ids["invocation"]
-            base = base or (id if is_found or id <= ids["after"] else "")
-            if id <= ids["after"]:
-                break
-        place = self._at(checkpoint_id=base)
-        # The fork of a thread's first turn has no copy of it.
-        if (has_others and not is_found) or (base and not await anext(self._heads(place), None)):
+    async def _at_fork(self, node: str, ids: dict[str, Any]) -> RunnableConfig | None:
+        """Returns the memory after the calls that the fork has skipped."""
+        namespace = self.config["configurable"]["checkpoint_ns"]
+        entries = list(self.history.entries.values())
+        places = [json.loads(e.result) for e in entries if e.reused and e.key.startswith("node/")]
+        skipped = {
+            (place["thread_id"], place["callers"][0])
+            for place in places
+            if place["checkpoint_ns"] == namespace and place["callers"][0] != node
+        }
+        owners = {ids["invocation"] + caller for _, caller in skipped}
+        # A first turn's fork has no copy of the thread, and no fork has that of another fork.
+        if skipped and not (ids["after"] and all(each == ids["thread"] for each, _ in skipped)):
             raise FinalFailure(_NO_MEMORY)
-        return place if base else None
+        async for id, metadata in self._heads(self.config):
+            if metadata.get(INVOCATION) in owners or id <= ids["after"]:
+                return self._at(checkpoint_id=id)
+        return None
+
+    async def _count_requests(self, node: str) -> int:
+        heads = self._heads(self.config)
+        return len(
+            {str(m.get(INPUT)) async for _, m in heads if m.get(INVOCATION) == self.turn + node}
+        )
 
     def _at(self, **place: str) -> RunnableConfig:
         return {"configurable": self.config["configurable"] | place}
