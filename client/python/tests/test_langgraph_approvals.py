@@ -1,6 +1,7 @@
 import asyncio
 import itertools
 import json
+from dataclasses import dataclass
 from datetime import datetime
 from functools import partial
 from typing import Literal
@@ -271,3 +272,17 @@ def test_a_loop_without_items_may_repeat_its_question(app):
         answer(handle, "no")
         handle.result_sync(60)
     assert queries == []
+
+
+def test_a_question_shows_a_set_in_the_same_order_in_every_process(app):
+    @dataclass
+    class Refund:
+        orders: frozenset
+
+    def ask(state):
+        interrupt({"refunds": [Refund(frozenset("fedcba"))]})
+
+    served = serve_graph(app, parallel(ask=ask).compile(), name="g")
+    with app.worker():
+        question = served.submit_sync({"items": []}).question_sync(timeout=30)
+    assert json.loads(question.text) == {"refunds": [{"orders": [*"abcdef"]}]}

@@ -71,7 +71,7 @@ def test_each_node_pays_once_after_an_outage(app, seed):
 
 
 @pytest.mark.parametrize(
-    "seed", [0, 1, *(pytest.param(n, marks=pytest.mark.long) for n in range(2, 24))]
+    "seed", [0, 1, *(pytest.param(n, marks=pytest.mark.long) for n in range(2, 32))]
 )
 def test_one_resume_repairs_a_fan_out(app, seed):
     rng, paid = random.Random(seed), []
@@ -90,7 +90,19 @@ def test_one_resume_repairs_a_fan_out(app, seed):
     async def pay_async(item):
         await current_run().effect("pay", send, item)
 
-    graph = StateGraph(State).add_node("pay", pay_async if seed % 2 else pay)
+    node = pay_async if seed % 2 else pay
+    inner = StateGraph(State).add_node("pay", node)
+    inner = inner.set_conditional_entry_point(lambda s: Send("pay", s["items"][0])).compile()
+
+    def invoke(item):
+        inner.invoke({"items": [item]})
+
+    async def invoke_async(item):
+        await inner.ainvoke({"items": [item]})
+
+    if seed % 4 > 1:
+        node = invoke_async if seed % 2 else invoke
+    graph = StateGraph(State).add_node("pay", node)
     graph.set_conditional_entry_point(lambda _: [Send("pay", item) for item in range(width)])
     served = serve_graph(app, graph.compile(), name="g")
     with app.worker():
@@ -253,7 +265,14 @@ def traced(function):
     return wrapper
 
 
-@pytest.mark.parametrize("decorator", [task, traced])
+def in_subgraph(function):
+    async def node(state):
+        await function()
+
+    return lambda: parallel(node=node).compile().ainvoke({"items": []})
+
+
+@pytest.mark.parametrize("decorator", [task, traced, in_subgraph])
 def test_a_node_that_holds_the_error_of_its_helper_may_tell_a_sibling(app, decorator):
     card, told = Card(), []
 

@@ -7,6 +7,7 @@ from collections.abc import Awaitable, Callable
 from typing import Any
 
 from langgraph.types import Interrupt
+from pydantic import TypeAdapter
 from pydantic_core import to_jsonable_python
 
 from caxton._approval_text import permits_for, shortened
@@ -17,6 +18,7 @@ from caxton.run.run import Run
 InterruptHandler = Callable[[Run, Interrupt[Any]], Awaitable[Any]]
 
 _CHOICES_MAX = 32
+_ANY: TypeAdapter[Any] = TypeAdapter(Any)
 
 
 async def ask_person(run: Run, interrupt: Interrupt[Any], **options: Any) -> Any:
@@ -25,6 +27,11 @@ async def ask_person(run: Run, interrupt: Interrupt[Any], **options: Any) -> Any
     Without a `response_schema`, the question is an approval and the value is True or False.
     """
     value = to_jsonable_python(interrupt.value, fallback=str, bytes_mode="base64")
+    try:
+        plain = _ANY.dump_python(interrupt.value, warnings=False)
+    except (TypeError, ValueError):  # A set of models would become one of dictionaries.
+        plain = interrupt.value
+    value = _with_sorted_sets(value, plain)
     schema = interrupt.response_schema
     if is_review(value, schema):
         return await review(run, value, schema, options)
@@ -46,3 +53,15 @@ async def ask_person(run: Run, interrupt: Interrupt[Any], **options: Any) -> Any
         return validated(parsed, schema)
 
     return await ask_until_valid(run, "answer", text, read, options)
+
+
+def _with_sorted_sets(encoded: Any, plain: Any) -> Any:
+    """Each process orders a set differently, and another text would be another question."""
+    if isinstance(plain, set | frozenset) and isinstance(encoded, list):
+        return sorted(encoded, key=json.dumps)
+    if isinstance(plain, list | tuple) and isinstance(encoded, list) and len(plain) == len(encoded):
+        return [*map(_with_sorted_sets, encoded, plain)]
+    if isinstance(plain, dict) and isinstance(encoded, dict) and len(plain) == len(encoded):
+        values = map(_with_sorted_sets, encoded.values(), plain.values())
+        return dict(zip(encoded, values, strict=True))
+    return encoded

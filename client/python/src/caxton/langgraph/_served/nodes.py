@@ -75,6 +75,8 @@ class Place(NamedTuple):
     steps: dict[str, str]
     # Its function, if it is a graph's node.
     code: CodeType | None = None
+    # The steps whose nodes an exception of that function ends without meeting any clause.
+    exits: tuple[str, ...] = ()
 
 
 class Visit(NamedTuple):
@@ -98,7 +100,9 @@ class Node:
         self.path: tuple[str, ...] = ()
         self.step = 0
         self.namespace = ""
-        self.place: Place = parent.place._replace(code=None) if parent else Place({}, {})
+        self.place: Place = parent.place._replace(code=None, exits=()) if parent else Place({}, {})
+        # The numbers of the subgraphs that its function awaits without any clause around them.
+        self.unguarded_graphs: set[int] = set()
         # The calls of subgraphs with checkpointer=True that it has made, by namespace.
         self.visits: dict[str, Visit] = {}
         # The graph's node to which a tool call belongs.
@@ -254,7 +258,9 @@ class Node:
             call, step = turn or ("", step)
             node.position = [task.checkpoint_id[-8:], call, step, task.name]
             steps = self.place.steps | {task.checkpoint_id: node.key}
-            node.place = Place(self.place.requests, steps, task.code)
+            outer = self.place.exits if task.graphs_number in self.unguarded_graphs else ()
+            code = None if task.has_error_handler else task.code
+            node.place = Place(self.place.requests, steps, code, (*outer, task.checkpoint_id))
         node._in_try = slot not in self._middleware_calls if slot else not self._is_in_middleware()
         node.input, node.is_call = task.input, task.is_call
         node.namespace = task.id if task.is_call else task.namespace

@@ -66,8 +66,8 @@ class SiblingFailures:
         if self._is_beside(own, key):
             return not (error and clauses.may_have_shared(error))
         other = self._place(key)
-        step, member = next(reversed(other.steps.items()), ("", ""))
-        if not other.code or own.steps.get(step, member) == member:
+        members = ((own.steps.get(step), other.steps[step]) for step in other.exits)
+        if not other.code or not any(mine not in (None, member) for mine, member in members):
             return False
         if key not in self._escaped and error and error.__traceback__:
             if not clauses.has_left(error, other.code) or clauses.has_shared(error):
