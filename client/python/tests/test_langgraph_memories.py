@@ -142,7 +142,7 @@ def test_a_retry_repeats_no_visit_that_a_later_one_has_followed(app, stops):
     assert results[-1] == ["first", *["ok"] * (not stops), "second", "ok"]
 
 
-def test_a_subgraph_whose_input_changes_in_each_retry_does_not_ask_endlessly(app):
+def test_another_input_after_an_answer_fails_the_run(app):
     graph, drafts = (
         StateGraph(State).add_node("ask", lambda _: interrupt("Fine?") and None),
         count(),
@@ -153,8 +153,8 @@ def test_a_subgraph_whose_input_changes_in_each_retry_does_not_ask_endlessly(app
         await graph.ainvoke({"items": [next(drafts)]})
         raise ConnectionError
 
-    with pytest.raises(RunFailed, match="another input in each retry"):
-        take_turns(app, node, RETRY, asks=3)
+    with pytest.raises(RunFailed, match="gives another input"):
+        take_turns(app, node, RETRY, asks=1)
 
 
 @pytest.mark.parametrize("turn", [pytest.param(0, marks=pytest.mark.long), 1])

@@ -10,6 +10,7 @@ from contextlib import contextmanager, nullcontext, suppress
 import pytest
 from langchain.agents import create_agent
 from langchain_core.messages import AIMessage
+from langchain_core.runnables import RunnableLambda
 from langgraph.func import task
 from langgraph.graph import StateGraph
 from langgraph.prebuilt import ToolNode
@@ -17,7 +18,7 @@ from langgraph.types import RetryPolicy, Send
 from replays import replay
 from scripted_chat import ScriptedChat, calling
 from test_langgraph_serving import State, parallel
-from waiting import until_async
+from waiting import until, until_async
 
 from caxton import EffectFailed, FinalFailure, RunFailed, current_run
 from caxton.langgraph import serve_graph
@@ -296,6 +297,40 @@ def test_a_node_that_holds_the_error_of_its_helper_may_tell_a_sibling(app, decor
         await card.fall_back()
 
     card.assert_resume_keeps_failure(app, parallel(first=first, second=second))
+
+
+@pytest.mark.parametrize("way", ["stream", "with_fallbacks"])
+def test_a_thread_may_catch_its_subgraphs_error_far_from_the_start(app, way):
+    card, told = Card(), []
+
+    def charge(state):
+        current_run().sync.effect("card", card._send)
+
+    inner = parallel(charge=charge, idle=lambda _: None).compile()
+
+    def tell(state):
+        told.append(True)
+        until(lambda: card.paid)
+        raise FinalFailure("declined")
+
+    def read(state):
+        next(parts := inner.stream(state, stream_mode="values"))
+        try:
+            list(parts)
+        except EffectFailed:
+            told.append(True)
+            until(lambda: card.paid)
+            raise
+
+    def invoke(state):
+        inner.with_fallbacks([RunnableLambda(tell)]).invoke(state)
+
+    async def second(state):
+        await until_async(lambda: told)
+        await card.fall_back()
+
+    graph = parallel(first=read if way == "stream" else invoke, second=second)
+    card.assert_resume_keeps_failure(app, graph)
 
 
 def test_a_sibling_may_have_been_told_in_an_earlier_attempt(app):

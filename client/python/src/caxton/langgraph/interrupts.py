@@ -58,7 +58,8 @@ async def ask_person(run: Run, interrupt: Interrupt[Any], **options: Any) -> Any
 def _with_sorted_sets(encoded: Any, plain: Any) -> Any:
     """Each process orders a set differently, and another text would be another question."""
     if isinstance(plain, set | frozenset) and isinstance(encoded, list):
-        return sorted(encoded, key=json.dumps)
+        are_numbers = all(isinstance(each, int | float) for each in encoded)
+        return sorted(encoded) if are_numbers else sorted(encoded, key=json.dumps)
     if isinstance(plain, list | tuple) and isinstance(encoded, list) and len(plain) == len(encoded):
         return [*map(_with_sorted_sets, encoded, plain)]
     if isinstance(plain, dict) and isinstance(encoded, dict) and len(plain) == len(encoded):

@@ -21,7 +21,7 @@ from caxton.langgraph._served.task_records import note_task
 from caxton.langgraph.interrupts import InterruptHandler
 from caxton.run.run import Run
 
-CHANGES_MAX = 3
+_CHANGES_MAX = 3
 _INVALID_MAX = 20
 _RECORD = "caxton-resume"
 
@@ -82,7 +82,7 @@ class Answers:
 
     def check_input_changes(self, node: Node) -> None:
         """Each answer starts the retries again, so the person could be asked endlessly."""
-        if node.owner.input_changes >= CHANGES_MAX:
+        if node.owner.input_changes >= _CHANGES_MAX:
             raise self._reject(
                 node,
                 "gets another input in each retry, so no answer to its interrupt() lasts. "
@@ -98,7 +98,7 @@ class Answers:
                 if any(self._outcomes[id] < entry.outcome <= outcome for id in {*earlier} - used):
                     raise FinalFailure(
                         f"'{key}' has finished under an earlier answer, and node "
-                        f"'{'/'.join(each.path)}' has asked about another value since. Submit a "
+                        f"'{'/'.join(each.path)}' has asked again about other data. Submit a "
                         "new turn for any difference, and compute the value in a step"
                     )
 
@@ -146,7 +146,7 @@ class Answers:
         id = "-".join(_Id(node.owner.key[:12], asker, same, similar, str(changes)))
         if problem:
             self._prefaces[id] = f"The last answer was invalid: {problem}\n\n"
-        elif changes >= CHANGES_MAX:
+        elif changes >= _CHANGES_MAX:
             raise self._reject(
                 node,
                 "passes another value to interrupt() each time that it runs, so no answer applies. "

@@ -6,11 +6,13 @@ import sys
 import threading
 from collections.abc import Iterator
 from functools import lru_cache
+from itertools import takewhile
 from traceback import walk_stack, walk_tb
 from types import CodeType, FrameType
 
 _FRAMEWORKS = {"langgraph", "langchain", "langchain_core", "deepagents"}
 _LIBRARIES = {"caxton", *_FRAMEWORKS, *sys.stdlib_module_names}
+_CATCHING_MODULES = {"langchain_core.runnables.fallbacks", "langchain_core.runnables.retry"}
 _TRIES = ast.Try, ast.TryStar
 # These calls log or clean up, or count as reactions anyway.
 _PRIVATE_CALLS = {
@@ -38,12 +40,23 @@ def will_leave(code: CodeType | None) -> bool:
     """Whether an error that is raised here leaves that function without meeting a clause."""
     is_inside = False
     for frame, line in walk_stack(sys._getframe()) if code else ():
+        if frame.f_globals.get("__name__") in _CATCHING_MODULES:
+            return False
         if _package(frame) not in _LIBRARIES:
             around = _statements_around(frame.f_code, line)
             if _shares(frame.f_code, line) or any(isinstance(s, _TRIES) for s in around):
                 return False
         is_inside |= frame.f_code is code
     return is_inside
+
+
+def is_invoked() -> bool:
+    """Whether the graph that starts here ends in this call. A stream may be read elsewhere."""
+    frames = (frame for frame, _ in walk_stack(sys._getframe()))
+    return any(
+        frame.f_code.co_qualname in ("Pregel.invoke", "Pregel.ainvoke")
+        for frame in takewhile(lambda frame: _package(frame) in _LIBRARIES, frames)
+    )
 
 
 def has_shared(error: BaseException) -> bool:

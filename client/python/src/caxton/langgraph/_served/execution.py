@@ -26,7 +26,7 @@ from caxton.langgraph._served.calls import REORDERED
 from caxton.langgraph._served.channels import RETURN
 from caxton.langgraph._served.checkpoints import Marks
 from caxton.langgraph._served.counters import Counts, counting
-from caxton.langgraph._served.except_clauses import is_cleaning_up, will_leave
+from caxton.langgraph._served.except_clauses import is_cleaning_up, is_invoked, will_leave
 from caxton.langgraph._served.forks import ForkPath
 from caxton.langgraph._served.host import Call, Task, Tools
 from caxton.langgraph._served.identity import fingerprint
@@ -182,7 +182,7 @@ class Execution:
     def start_subgraph(self, call: Call) -> int:
         number = self._claim(call).number
         (node := current_node.get()).owner.calls.raise_kept_failure("graph", number)
-        if will_leave(node.place.code):
+        if is_invoked() and will_leave(node.place.code):
             node.unguarded_graphs.add(number)
         return number
 

@@ -9,7 +9,6 @@ from langchain_core.runnables import RunnableConfig
 
 from caxton._engine.history import History
 from caxton.errors import FinalFailure
-from caxton.langgraph._served.answers import CHANGES_MAX
 from caxton.langgraph._served.channels import has_next_nodes
 from caxton.langgraph._served.nodes import Visit
 from caxton.langgraph.saver import CaxtonSaver
@@ -17,8 +16,8 @@ from caxton.langgraph.saver import CaxtonSaver
 INVOCATION, TURN = "caxton_invocation", "caxton_turn"
 INPUT = "caxton_input"
 _ANSWERED = (
-    "a subgraph that has checkpointer=True gets another input in each retry, so no answer to its "
-    "interrupt() lasts. Compute the input in an earlier node or a step"
+    "a retry gives another input to a subgraph that has checkpointer=True and has got an answer to "
+    "its interrupt(). Compute the input in an earlier node or a step, or make a second call"
 )
 _OVERTAKEN = (
     "a retry cannot continue the unfinished call of a subgraph that has checkpointer=True, because "
@@ -61,7 +60,7 @@ class Visits:
                 break
             if metadata.get(INVOCATION) == self.turn + node:
                 is_anew = asks_anew(visit, metadata)
-                if is_anew and visit.has_answer and await self._count_requests(node) >= CHANGES_MAX:
+                if is_anew and visit.has_answer:
                     raise FinalFailure(_ANSWERED)
                 if is_newest or is_anew:
                     break
@@ -75,27 +74,25 @@ class Visits:
     async def _at_fork(self, node: str, ids: dict[str, Any]) -> RunnableConfig | None:
         """Returns the memory after the calls that the fork has skipped."""
         namespace = self.config["configurable"]["checkpoint_ns"]
-        entries = list(self.history.entries.values())
-        places = [json.loads(e.result) for e in entries if e.reused and e.key.startswith("node/")]
-        skipped = {
-            (place["thread_id"], place["callers"][0])
-            for place in places
-            if place["checkpoint_ns"] == namespace and place["callers"][0] != node
-        }
-        owners = {ids["invocation"] + caller for _, caller in skipped}
+        # For each node or tool that it has skipped, the thread in which that ran.
+        skipped: dict[str, str] = {}
         # A first turn's fork has no copy of the thread, and no fork has that of another fork.
-        if skipped and not (ids["after"] and all(each == ids["thread"] for each, _ in skipped)):
-            raise FinalFailure(_NO_MEMORY)
-        async for id, metadata in self._heads(self.config):
-            if metadata.get(INVOCATION) in owners or id <= ids["after"]:
+        copied = ids["thread"] if ids["after"] else None
+        for entry in list(self.history.entries.values()):
+            if entry.reused and entry.key.startswith("node/"):
+                place = json.loads(entry.result)
+                skipped[entry.key.partition(":")[0][-12:]] = place["thread_id"]
+                if place["checkpoint_ns"] == namespace and node not in place["callers"]:
+                    if place["thread_id"] != copied:
+                        raise FinalFailure(_NO_MEMORY)
+                    skipped[place["callers"][0]] = place["thread_id"]
+        async for id, metadata in self._heads(self._at(thread_id=ids["thread"])):
+            owner = str(metadata.get(INVOCATION)).removeprefix(ids["invocation"])
+            if owner in skipped and skipped[owner] != copied:
+                raise FinalFailure(_NO_MEMORY)
+            if owner in skipped or id <= ids["after"]:
                 return self._at(checkpoint_id=id)
         return None
-
-    async def _count_requests(self, node: str) -> int:
-        heads = self._heads(self.config)
-        return len(
-            {str(m.get(INPUT)) async for _, m in heads if m.get(INVOCATION) == self.turn + node}
-        )
 
     def _at(self, **place: str) -> RunnableConfig:
         return {"configurable": self.config["configurable"] | place}
