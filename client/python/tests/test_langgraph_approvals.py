@@ -280,9 +280,9 @@ def test_a_question_shows_a_set_in_the_same_order_in_every_process(app):
         orders: frozenset
 
     def ask(state):
-        interrupt({"refunds": [Refund(frozenset("fedcba"))]})
+        interrupt({"refunds": [Refund(frozenset("fedcba"))], "days": {10, 2}})
 
     served = serve_graph(app, parallel(ask=ask).compile(), name="g")
     with app.worker():
         question = served.submit_sync({"items": []}).question_sync(timeout=30)
-    assert json.loads(question.text) == {"refunds": [{"orders": [*"abcdef"]}]}
+    assert json.loads(question.text) == {"refunds": [{"orders": [*"abcdef"]}], "days": [2, 10]}

@@ -14,7 +14,7 @@ from test_langgraph_retries import RETRY, Provider, as_tool, as_unit, retried
 from test_langgraph_serving import State, answer
 
 from caxton import RunFailed, current_run
-from caxton.langgraph import serve_graph
+from caxton.langgraph import CaxtonSaver, serve_graph
 
 TURNS = 3
 
@@ -203,3 +203,24 @@ def test_a_fork_that_takes_another_path_has_the_memory_from_before_the_turn(app,
         detours.append(True)
         run.fork_sync("thread").result_sync(30)
     assert pay.calls[-2:] == pay.calls[-4:-2] == [f"a-{2 * turns - 2}", f"a-{2 * turns - 1}"]
+
+
+def test_a_fork_keeps_the_memory_if_the_original_thread_is_deleted(app):
+    pay = Provider()
+    memory = instalments(pay, "a")
+
+    async def visit(state):
+        interrupt("Pay?")
+        await memory.ainvoke({"items": []})
+
+    graph = StateGraph(State).add_node(visit).add_edge(START, "visit")
+    served = serve_graph(app, graph.compile(), name="g").options(ordering_key="t")
+    with app.worker():
+        for _ in range(2):
+            answer(run := served.submit_sync({"items": []}), "yes")
+            run.result_sync(30)
+        question = (fork := run.fork_sync("thread")).question_sync(timeout=30)
+        CaxtonSaver(app.client, name="g").delete_thread("t")
+        fork.answer_sync(question, "yes")
+        fork.result_sync(30)
+    assert pay.calls[4:] == ["a-2", "a-3"]

@@ -299,7 +299,7 @@ def test_a_node_that_holds_the_error_of_its_helper_may_tell_a_sibling(app, decor
     card.assert_resume_keeps_failure(app, parallel(first=first, second=second))
 
 
-@pytest.mark.parametrize("way", ["stream", "with_fallbacks"])
+@pytest.mark.parametrize("way", ["stream", "with_fallbacks", "batch"])
 def test_a_thread_may_catch_its_subgraphs_error_far_from_the_start(app, way):
     card, told = Card(), []
 
@@ -322,6 +322,12 @@ def test_a_thread_may_catch_its_subgraphs_error_far_from_the_start(app, way):
             until(lambda: card.paid)
             raise
 
+    def batch(state):
+        [error] = inner.batch([state], return_exceptions=True)
+        told.append(True)
+        until(lambda: card.paid)
+        raise error
+
     def invoke(state):
         inner.with_fallbacks([RunnableLambda(tell)]).invoke(state)
 
@@ -329,7 +335,7 @@ def test_a_thread_may_catch_its_subgraphs_error_far_from_the_start(app, way):
         await until_async(lambda: told)
         await card.fall_back()
 
-    graph = parallel(first=read if way == "stream" else invoke, second=second)
+    graph = parallel(first={"stream": read, "batch": batch}.get(way, invoke), second=second)
     card.assert_resume_keeps_failure(app, graph)
 
 

@@ -12,7 +12,11 @@ from types import CodeType, FrameType
 
 _FRAMEWORKS = {"langgraph", "langchain", "langchain_core", "deepagents"}
 _LIBRARIES = {"caxton", *_FRAMEWORKS, *sys.stdlib_module_names}
-_CATCHING_MODULES = {"langchain_core.runnables.fallbacks", "langchain_core.runnables.retry"}
+_CATCHING_MODULES = {
+    "contextlib",
+    "langchain_core.runnables.fallbacks",
+    "langchain_core.runnables.retry",
+}
 _TRIES = ast.Try, ast.TryStar
 # These calls log or clean up, or count as reactions anyway.
 _PRIVATE_CALLS = {
@@ -40,7 +44,8 @@ def will_leave(code: CodeType | None) -> bool:
     """Whether an error that is raised here leaves that function without meeting a clause."""
     is_inside = False
     for frame, line in walk_stack(sys._getframe()) if code else ():
-        if frame.f_globals.get("__name__") in _CATCHING_MODULES:
+        is_batch = "return_exceptions" in frame.f_code.co_freevars
+        if is_batch or frame.f_globals.get("__name__") in _CATCHING_MODULES:
             return False
         if _package(frame) not in _LIBRARIES:
             around = _statements_around(frame.f_code, line)

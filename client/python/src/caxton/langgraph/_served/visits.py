@@ -86,7 +86,8 @@ class Visits:
                     if place["thread_id"] != copied:
                         raise FinalFailure(_NO_MEMORY)
                     skipped[place["callers"][0]] = place["thread_id"]
-        async for id, metadata in self._heads(self._at(thread_id=ids["thread"])):
+        original = self._at(thread_id=ids["thread"])
+        async for id, metadata in self._heads(self.config if copied else original):
             owner = str(metadata.get(INVOCATION)).removeprefix(ids["invocation"])
             if owner in skipped and skipped[owner] != copied:
                 raise FinalFailure(_NO_MEMORY)
