@@ -86,6 +86,7 @@ class ReferenceTest {
             "counts",
             "deps",
             "format",
+            "input",
             "invocation",
             "lost",
             "parts",
