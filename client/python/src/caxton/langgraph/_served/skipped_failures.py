@@ -22,7 +22,7 @@ from caxton.langgraph._served.slots import Slot
 class SkippedFailures:
     def __init__(self, live: Invocation) -> None:
         self._live = live
-        # A fork inherits notes, but may run their calls anew.
+        # A fork inherits notes, but may run their calls again.
         self._owner = f"caught-{fingerprint(live.history.run_id)[:8]}"
 
     def keep_effect(self, node: Node, operation: Operation) -> None:
