@@ -66,8 +66,10 @@ def is_invoked() -> bool:
 
 def has_shared(error: BaseException) -> bool:
     """Whether it has passed a clause that can change something outside its function."""
+    # A context manager that decorates a function leaves only this library's frame in the traceback.
     return any(
-        _package(frame) not in _LIBRARIES and _shares(frame.f_code, line)
+        _package(frame) == "contextlib"
+        or (_package(frame) not in _LIBRARIES and _shares(frame.f_code, line))
         for frame, line in walk_tb(error.__traceback__)
     )
 
