@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.testing.TestReplica;
+import io.caxton.v1.BeginEffect;
 import io.caxton.v1.EffectState;
 import io.caxton.v1.EndEffect;
 import io.caxton.v1.Origin;
@@ -90,6 +91,32 @@ class OutcomesTest extends RunFixture {
                     .setResult(ByteString.copyFromUtf8("kept"))));
     assertThat(result("pay")).isEqualTo("kept");
     assertThat(entry("pay").getOutcome()).isZero();
+  }
+
+  @Test
+  void shouldReplaceTheOuterTurnWithEachTryOnlyOfACallWithoutATurn() {
+    tryTwice("framework", Origin.newBuilder().setSite(7));
+    tryTwice("handler", Origin.newBuilder().setTurn(1));
+    assertThat(entry("framework").getOrigin())
+        .isEqualTo(Origin.newBuilder().setSite(7).setOuterTurn(2).build());
+    assertThat(entry("handler").getOrigin().getOuterTurn()).isOne();
+  }
+
+  private void tryTwice(String key, Origin.Builder origin) {
+    for (int number = 1; number <= 2; number++) {
+      send(
+          item(key)
+              .setBegin(BeginEffect.newBuilder().setNumber(number))
+              .setOrigin(origin.setOuterTurn(number)));
+      send(
+          item(key)
+              .setEnd(
+                  EndEffect.newBuilder()
+                      .setNumber(number)
+                      .setState(EffectState.EFFECT_STATE_FAILED)
+                      .setFailure("down")));
+    }
+    assertThat(entry(key).getTries()).isEqualTo(2);
   }
 
   @Test
