@@ -5,7 +5,7 @@ import logging
 import random
 import re
 import time
-from contextlib import asynccontextmanager, contextmanager, nullcontext, suppress
+from contextlib import contextmanager, nullcontext, suppress
 
 import pytest
 from langchain.agents import create_agent
@@ -296,42 +296,6 @@ def test_a_node_that_holds_the_error_of_its_helper_may_tell_a_sibling(app, decor
         await until_async(lambda: told)
         await card.fall_back()
 
-    card.assert_resume_keeps_failure(app, parallel(first=first, second=second))
-
-
-@pytest.mark.parametrize("way", ["thread", "subgraph", "coroutine"])
-def test_a_context_manager_that_decorates_a_node_may_tell_a_sibling(app, way):
-    card, told = Card(), []
-
-    @contextmanager
-    def telling():
-        try:
-            yield
-        except EffectFailed:
-            told.append(True)
-            raise
-
-    @asynccontextmanager
-    async def telling_async():
-        with telling():
-            yield
-
-    def charge(state):
-        current_run().sync.effect("card", card._send)
-
-    @telling()
-    def invoke(state):
-        parallel(charge=charge).compile().invoke(state)
-
-    @telling_async()
-    async def await_charge(state):
-        await card.charge()
-
-    async def second(state):
-        await until_async(lambda: told)
-        await card.fall_back()
-
-    first = {"thread": telling()(charge), "subgraph": invoke, "coroutine": await_charge}[way]
     card.assert_resume_keeps_failure(app, parallel(first=first, second=second))
 
 

@@ -6,12 +6,16 @@ import sys
 import threading
 from collections.abc import Iterator
 from functools import lru_cache
+from inspect import getattr_static
 from itertools import takewhile
 from traceback import walk_stack, walk_tb
 from types import CodeType, FrameType
 
 _FRAMEWORKS = {"langgraph", "langchain", "langchain_core", "deepagents"}
 _LIBRARIES = {"caxton", *_FRAMEWORKS, *sys.stdlib_module_names}
+# The context managers of these packages only release a lock, a file or a connection.
+_QUIET_PACKAGES = {*_LIBRARIES, "aiohttp", "anthropic", "anyio", "httpx", "openai", "requests"}
+_QUIET_PACKAGES -= {"builtins", "contextlib"}
 _CATCHING_MODULES = {
     "contextlib",
     "langchain_core.runnables.fallbacks",
@@ -49,7 +53,7 @@ def will_leave(code: CodeType | None) -> bool:
             return False
         if _package(frame) not in _LIBRARIES:
             around = _statements_around(frame.f_code, line)
-            if _shares(frame.f_code, line) or any(isinstance(s, _TRIES) for s in around):
+            if _may_tell(frame, line) or any(isinstance(s, _TRIES) for s in around):
                 return False
         is_inside |= frame.f_code is code
     return is_inside
@@ -69,7 +73,7 @@ def has_shared(error: BaseException) -> bool:
     # A context manager that decorates a function leaves only this library's frame in the traceback.
     return any(
         _package(frame) == "contextlib"
-        or (_package(frame) not in _LIBRARIES and _shares(frame.f_code, line))
+        or (_package(frame) not in _LIBRARIES and _may_tell(frame, line))
         for frame, line in walk_tb(error.__traceback__)
     )
 
@@ -98,6 +102,38 @@ def is_handling(error: BaseException) -> bool:
 
 def _package(frame: FrameType) -> str:
     return str(frame.f_globals.get("__name__")).partition(".")[0]
+
+
+def _may_tell(frame: FrameType, line: int) -> bool:
+    return _shares(frame.f_code, line) or not all(
+        _is_quiet(frame, item.context_expr)
+        for block in _statements_around(frame.f_code, line)
+        if isinstance(block, ast.With | ast.AsyncWith)
+        for item in block.items
+    )
+
+
+def _is_quiet(frame: FrameType, manager: ast.expr) -> bool:
+    """A manager's exit leaves no frame in the traceback, so its type must decide."""
+    if not isinstance(manager, ast.Call):
+        maker: object = type(_value(frame, manager))
+    elif _called_name(manager) in _PRIVATE_CALLS:
+        return True
+    else:
+        maker = _value(frame, manager.func)
+    return str(getattr(maker, "__module__", "")).partition(".")[0] in _QUIET_PACKAGES
+
+
+def _value(frame: FrameType, node: ast.expr) -> object:
+    """Returns the value of a dotted name without running the user's code, or None."""
+    if isinstance(node, ast.Attribute):
+        return getattr_static(_value(frame, node.value), node.attr, None)
+    name = getattr(node, "id", "")
+    return frame.f_locals.get(name, frame.f_globals.get(name))
+
+
+def _called_name(call: ast.Call) -> str:
+    return str(getattr(call.func, "id", None) or getattr(call.func, "attr", ""))
 
 
 @lru_cache(1024)
@@ -150,7 +186,7 @@ def _nodes(node: ast.AST) -> Iterator[ast.AST]:
 
 def _is_shared(node: ast.AST, own: set[str]) -> bool:
     if isinstance(node, ast.Call):
-        name = getattr(node.func, "id", None) or getattr(node.func, "attr", "")
+        name = _called_name(node)
         return name not in _PRIVATE_CALLS and not name[:1].isupper()
     stores = isinstance(getattr(node, "ctx", None), ast.Store | ast.Del)
     return stores and not isinstance(node, ast.Tuple) and getattr(node, "id", "") not in own
