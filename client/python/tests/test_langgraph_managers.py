@@ -13,7 +13,7 @@ from caxton import EffectFailed, RunFailed, current_run
 from caxton.langgraph import serve_graph
 
 PROGRAM = """
-import asyncio, contextlib, threading, types
+import asyncio, contextlib, functools, threading, types
 import httpx
 from caxton import current_run
 
@@ -41,6 +41,7 @@ def Factory():
 breaker, lock, gate = Breaker(), threading.Lock(), Gate(100)
 shop = types.SimpleNamespace(breaker=breaker, limit=threading.Semaphore(), Breaker=Breaker)
 turns, by_name = asyncio.Semaphore(), dict(card=breaker)
+Partial = functools.partial(Breaker)
 
 {define} charge(state):
     generator, stack, own = tracked(), contextlib.ExitStack(), threading.RLock()
@@ -49,13 +50,14 @@ turns, by_name = asyncio.Semaphore(), dict(card=breaker)
 """
 TELLING = [
     *("Breaker()", "shop.Breaker()", "Factory()", "breaker", "shop.breaker", "by_name['card']"),
-    *("gate", "generator", "stack"),
+    *("gate", "generator", "stack", "by_name.get('card')", "Partial()"),
 ]
-QUIET = ["lock", "own", "shop.limit", "threading.Lock()", "httpx.Client()", "open(__file__)"]
+QUIET = ["lock", "own", "shop.limit", "threading.Semaphore()", "httpx.Client()", "open(__file__)"]
 
 
 @pytest.mark.parametrize(
-    "seed", [0, 1, 2, 3, *(pytest.param(n, marks=pytest.mark.long) for n in range(4, 36))]
+    "seed",
+    [0, 1, 2, 3, *(pytest.param(n, marks=pytest.mark.long) for n in range(4, 4 * len(TELLING)))],
 )
 def test_a_resume_keeps_a_failure_only_if_a_manager_may_have_told_it(app, tmp_path, seed):
     rng, card, tells, is_async = random.Random(seed), Card(), seed % 2, seed % 4 > 1

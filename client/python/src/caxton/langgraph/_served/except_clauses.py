@@ -14,8 +14,10 @@ from types import CodeType, FrameType
 _FRAMEWORKS = {"langgraph", "langchain", "langchain_core", "deepagents"}
 _LIBRARIES = {"caxton", *_FRAMEWORKS, *sys.stdlib_module_names}
 # The context managers of these packages only release a lock, a file or a connection.
-_QUIET_PACKAGES = {*_LIBRARIES, "aiohttp", "anthropic", "anyio", "httpx", "openai", "requests"}
-_QUIET_PACKAGES -= {"builtins", "contextlib"}
+_QUIET_PACKAGES = {
+    *(_LIBRARIES - {"builtins", "contextlib"}),
+    *("aiohttp", "anthropic", "anyio", "httpx", "httpx2", "openai", "requests"),
+}
 _CATCHING_MODULES = {
     "contextlib",
     "langchain_core.runnables.fallbacks",
@@ -116,20 +118,21 @@ def _may_tell(frame: FrameType, line: int) -> bool:
 def _is_quiet(frame: FrameType, manager: ast.expr) -> bool:
     """A manager's exit leaves no frame in the traceback, so its type must decide."""
     if not isinstance(manager, ast.Call):
-        maker: object = type(_value(frame, manager))
-    elif _called_name(manager) in _PRIVATE_CALLS:
+        kind: object = type(_value(frame, manager))
+    elif _called_name(manager) in ("open", "timeout"):
         return True
     else:
-        maker = _value(frame, manager.func)
-    return str(getattr(maker, "__module__", "")).partition(".")[0] in _QUIET_PACKAGES
+        kind = _value(frame, manager.func)
+    return isinstance(kind, type) and kind.__module__.partition(".")[0] in _QUIET_PACKAGES
 
 
 def _value(frame: FrameType, node: ast.expr) -> object:
     """Returns the value of a dotted name without running the user's code, or None."""
     if isinstance(node, ast.Attribute):
         return getattr_static(_value(frame, node.value), node.attr, None)
-    name = getattr(node, "id", "")
-    return frame.f_locals.get(name, frame.f_globals.get(name))
+    name, code = getattr(node, "id", ""), frame.f_code
+    is_local = name in (*code.co_varnames, *code.co_cellvars, *code.co_freevars)
+    return (frame.f_locals if is_local else frame.f_globals).get(name)
 
 
 def _called_name(call: ast.Call) -> str:
