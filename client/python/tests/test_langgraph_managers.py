@@ -5,6 +5,8 @@ import runpy
 from contextlib import asynccontextmanager, contextmanager
 
 import pytest
+from langsmith import traceable
+from opentelemetry import trace
 from test_langgraph_outages import Card
 from test_langgraph_serving import parallel
 from waiting import until_async
@@ -14,10 +16,10 @@ from caxton.langgraph import serve_graph
 
 PROGRAM = """
 import asyncio, contextlib, functools, threading, types
-import httpx
+import httpx, opentelemetry.trace
 from caxton import current_run
 
-told = []
+told, tracer = [], opentelemetry.trace.get_tracer('shop')
 
 class Breaker:
     def __enter__(self):
@@ -52,7 +54,10 @@ TELLING = [
     *("Breaker()", "shop.Breaker()", "Factory()", "breaker", "shop.breaker", "by_name['card']"),
     *("gate", "generator", "stack", "by_name.get('card')", "Partial()"),
 ]
-QUIET = ["lock", "own", "shop.limit", "threading.Semaphore()", "httpx.Client()", "open(__file__)"]
+QUIET = [
+    *("lock", "own", "shop.limit", "threading.Semaphore()", "httpx.Client()", "open(__file__)"),
+    "tracer.start_as_current_span('card')",
+]
 
 
 @pytest.mark.parametrize(
@@ -73,16 +78,21 @@ def test_a_resume_keeps_a_failure_only_if_a_manager_may_have_told_it(app, tmp_pa
     program = runpy.run_path(str(source), {"send": card._send})
 
     async def second(state):
-        await until_async(lambda: program["told"] if tells else failures())
+        await until_async(lambda: program["told"])
         await card.fall_back()
 
-    def failures():
-        return current_run()._live.history.failures
-
-    graph = parallel(first=program["charge"], second=second)
     if tells:
-        return card.assert_resume_keeps_failure(app, graph)
-    served = serve_graph(app, graph.compile(), name="g")
+        card.assert_resume_keeps_failure(app, parallel(first=program["charge"], second=second))
+    else:
+        assert_resume_repairs(app, card, program["charge"])
+
+
+def assert_resume_repairs(app, card, first):
+    async def second(state):
+        await until_async(lambda: current_run()._live.history.failures)
+        await card.fall_back()
+
+    served = serve_graph(app, parallel(first=first, second=second).compile(), name="g")
     with app.worker():
         with pytest.raises(RunFailed):
             (handle := served.submit_sync({"items": []})).result_sync(30)
@@ -90,6 +100,24 @@ def test_a_resume_keeps_a_failure_only_if_a_manager_may_have_told_it(app, tmp_pa
         handle.resume_sync()
         handle.result_sync(30)
     assert card.paid == ["bank", "card"]
+
+
+@pytest.mark.parametrize("is_async", [False, True])
+@pytest.mark.parametrize("way", ["span", "span decorator", "traceable"])
+def test_tracing_tells_no_sibling(app, way, is_async):
+    card, tracer = Card(), trace.get_tracer("shop")
+
+    def charge(state):
+        with tracer.start_as_current_span("card"):
+            current_run().sync.effect("card", card._send)
+
+    async def charge_async(state):
+        with tracer.start_as_current_span("card"):
+            await card.charge()
+
+    decorators = {"span decorator": tracer.start_as_current_span("node"), "traceable": traceable}
+    node = charge_async if is_async else charge
+    assert_resume_repairs(app, card, decorators[way](node) if way in decorators else node)
 
 
 @pytest.mark.parametrize("way", ["thread", "subgraph", "coroutine"])

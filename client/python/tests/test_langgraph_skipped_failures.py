@@ -5,13 +5,16 @@ import random
 from contextlib import suppress
 
 import pytest
+from langchain_core.messages import AIMessage
 from langgraph.func import task
 from langgraph.graph import START, StateGraph
+from langgraph.prebuilt import ToolNode
 from langgraph.types import interrupt
 from test_langgraph_retries import RETRY, Provider, as_tool, as_unit
-from test_langgraph_serving import State, answer
+from test_langgraph_serving import State, answer, parallel
+from waiting import until_async
 
-from caxton import EffectFailed
+from caxton import EffectFailed, RetryAfter, RunFailed, current_run
 from caxton.langgraph import serve_graph
 
 WAYS = ["task", "subgraph"]
@@ -153,3 +156,48 @@ def test_a_fallback_that_pays_only_in_a_retry_keeps_the_failure(app, way):
 
     finish(app, node)
     assert pay.calls == ["wallet", "mail"]
+
+
+@pytest.mark.parametrize("restart", ["resume", "attempt"])
+@pytest.mark.parametrize("way", ["subgraph", "tools"])
+def test_a_retry_keeps_a_failure_that_a_finished_sibling_was_told(app, way, restart):
+    pay, told = Provider("card"), []
+
+    async def charge(state: dict | None = None) -> None:
+        """Pays."""
+        try:
+            await pay("card")
+        except EffectFailed:
+            told.append(True)
+            raise
+
+    async def fall_back(state: dict | None = None) -> None:
+        """Pays if the card has failed."""
+        await until_async(lambda: told)
+        await pay("bank")
+
+    async def node(state):
+        try:
+            if way == "subgraph":
+                await parallel(charge=charge, fall_back=fall_back).compile().ainvoke(state)
+            else:
+                calls = [{"name": name, "args": {}, "id": name} for name in ("charge", "fall_back")]
+                await ToolNode([charge, fall_back]).ainvoke([AIMessage("", tool_calls=calls)])
+        except EffectFailed:
+            if restart == "attempt" and current_run().attempt == 1:
+                raise RetryAfter(0) from None
+            raise
+
+    retry = RETRY._replace(retry_on=EffectFailed)
+    graph = StateGraph(State).add_node("n", node, retry_policy=retry).add_edge(START, "n")
+    served = serve_graph(app, graph.compile(), name="g")
+    with app.worker():
+        with pytest.raises(RunFailed, match="card"):
+            (handle := served.submit_sync({"items": []})).result_sync(30)
+        handle.resume_sync()
+        with pytest.raises(RunFailed, match="card"):
+            handle.result_sync(30)
+        assert pay.calls == ["bank"]
+        handle.resume_sync(retry=["node-*"])
+        handle.result_sync(30)
+    assert pay.calls == ["bank", "card"]

@@ -12,21 +12,20 @@ from traceback import walk_stack, walk_tb
 from types import CodeType, FrameType
 
 _FRAMEWORKS = {"langgraph", "langchain", "langchain_core", "deepagents"}
-_LIBRARIES = {"caxton", *_FRAMEWORKS, *sys.stdlib_module_names}
-# The context managers of these packages only release a lock, a file or a connection.
+_LIBRARIES = {"caxton", "langsmith", "opentelemetry", *_FRAMEWORKS, *sys.stdlib_module_names}
+# The context managers of these packages only end a span or release a resource.
 _QUIET_PACKAGES = {
     *(_LIBRARIES - {"builtins", "contextlib"}),
     *("aiohttp", "anthropic", "anyio", "httpx", "httpx2", "openai", "requests"),
 }
-_CATCHING_MODULES = {
-    "contextlib",
-    "langchain_core.runnables.fallbacks",
-    "langchain_core.runnables.retry",
-}
+_QUIET_CALLS = {"open", "timeout", "start_as_current_span"}
+_CATCHING_MODULES = {"langchain_core.runnables.fallbacks", "langchain_core.runnables.retry"}
 _TRIES = ast.Try, ast.TryStar
 # These calls log or clean up, or count as reactions anyway.
 _PRIVATE_CALLS = {
-    *("str", "repr", "int", "len", "type", "isinstance", "getattr", "print", "open", "timeout"),
+    *("str", "repr", "int", "len", "type", "isinstance", "getattr", "print"),
+    *_QUIET_CALLS,
+    *("record_exception", "set_attribute", "add_event"),
     *("getLogger", "debug", "info", "warning", "error", "exception", "critical"),
     *("get", "close", "aclose"),
     *("current_run", "effect", "call", "say", "sleep"),
@@ -53,10 +52,9 @@ def will_leave(code: CodeType | None) -> bool:
         is_batch = "return_exceptions" in frame.f_code.co_freevars
         if is_batch or frame.f_globals.get("__name__") in _CATCHING_MODULES:
             return False
-        if _package(frame) not in _LIBRARIES:
-            around = _statements_around(frame.f_code, line)
-            if _may_tell(frame, line) or any(isinstance(s, _TRIES) for s in around):
-                return False
+        around = () if _package(frame) in _LIBRARIES else _statements_around(frame.f_code, line)
+        if _may_tell(frame, line) or any(isinstance(s, _TRIES) for s in around):
+            return False
         is_inside |= frame.f_code is code
     return is_inside
 
@@ -72,12 +70,7 @@ def is_invoked() -> bool:
 
 def has_shared(error: BaseException) -> bool:
     """Whether it has passed a clause that can change something outside its function."""
-    # A context manager that decorates a function leaves only this library's frame in the traceback.
-    return any(
-        _package(frame) == "contextlib"
-        or (_package(frame) not in _LIBRARIES and _may_tell(frame, line))
-        for frame, line in walk_tb(error.__traceback__)
-    )
+    return any(_may_tell(frame, line) for frame, line in walk_tb(error.__traceback__))
 
 
 def is_cleaning_up() -> bool:
@@ -107,6 +100,9 @@ def _package(frame: FrameType) -> str:
 
 
 def _may_tell(frame: FrameType, line: int) -> bool:
+    if (package := _package(frame)) in _LIBRARIES:
+        # A context manager that decorates a function leaves only this library's frame.
+        return package == "contextlib" and not _is_quiet(frame, ast.Name("self"))
     return _shares(frame.f_code, line) or not all(
         _is_quiet(frame, item.context_expr)
         for block in _statements_around(frame.f_code, line)
@@ -119,7 +115,7 @@ def _is_quiet(frame: FrameType, manager: ast.expr) -> bool:
     """A manager's exit leaves no frame in the traceback, so its type must decide."""
     if not isinstance(manager, ast.Call):
         kind: object = type(_value(frame, manager))
-    elif _called_name(manager) in ("open", "timeout"):
+    elif _called_name(manager) in _QUIET_CALLS:
         return True
     else:
         kind = _value(frame, manager.func)

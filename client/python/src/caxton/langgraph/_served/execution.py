@@ -144,10 +144,9 @@ class Execution:
             self._answers.check_effect(node, operation.key)
             self._fork_path.check_effect(node, operation)
             check_key(self._live.history, node, operation.key)
-            keep_handled_failure(
-                self._live, operation.key, self._failures.raised.get(operation.key)
-            )
-            self._skipped.keep_effect(node, operation)
+            error = self._failures.raised.get(operation.key)
+            keep_handled_failure(self._live, operation.key, error)
+            self._skipped.keep_effect(node, operation, error)
             node.owner.calls.keep_failures()
             for each in node.lineage():
                 each.owner.calls.note_effect(operation.key, self._live.scheduler.operations)

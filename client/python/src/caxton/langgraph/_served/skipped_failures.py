@@ -1,4 +1,4 @@
-"""Tells a retry about the failures inside tasks and subgraphs that ended before a restart.
+"""Tells a retry about the failures and fallbacks in the inner code that ended before a restart.
 
 After a crash or an interrupt, LangGraph skips that code, so the node does not see them again. A
 retry does run it, and would repeat a failed call after its fallback.
@@ -13,6 +13,7 @@ from caxton._log import describe
 from caxton.errors import OperationFailed
 from caxton.langgraph._served.calls import causes
 from caxton.langgraph._served.decisions import has_acted
+from caxton.langgraph._served.except_clauses import has_shared
 from caxton.langgraph._served.identity import fingerprint
 from caxton.langgraph._served.nodes import Node
 from caxton.langgraph._served.retries import keep_failure
@@ -21,14 +22,22 @@ from caxton.langgraph._served.slots import Slot
 
 class SkippedFailures:
     def __init__(self, live: Invocation) -> None:
-        self._live = live
+        self._live, self._inherited = live, live.history.seen
         # A fork inherits notes, but may run their calls again.
         self._owner = f"caught-{fingerprint(live.history.run_id)[:8]}"
 
-    def keep_effect(self, node: Node, operation: Operation) -> None:
+    def keep_effect(self, node: Node, operation: Operation, error: BaseException | None) -> None:
+        """`error` is the exception that an earlier round got from this operation."""
         key, failures = operation.key, self._live.history.failures
-        is_retry = key in failures and operation.rounds > 1 and not operation.scope.owner
-        if is_retry and self._is_unseen(node, key) and (follower := self._follower(failures[key])):
+        if key not in failures or operation.rounds == 1 or operation.scope.owner:
+            return
+        follower, is_inner = "", node.parent and node.parent.parent
+        if self._is_unseen(node, key):
+            follower = self._follower(failures[key])
+        elif is_inner and failures[key] <= self._inherited and error and has_shared(error):
+            # A sibling that was told of the failure is skipped if it had finished.
+            follower = self._follower(failures[key], self._live.history.entries[key].ended_position)
+        if follower:
             keep_failure(self._live, key, follower)
 
     async def note_caught(self, node: Node, fatal: BaseException | None = None) -> None:
@@ -66,10 +75,11 @@ class SkippedFailures:
             return False
         return not (wait := timeouts.waits.get(key)) or wait.branch.root() is not branch.root()
 
-    def _follower(self, outcome: int) -> str:
+    def _follower(self, outcome: int, begun_after: int = -1) -> str:
         """Returns an effect or child of any node that had not ended before that outcome."""
         for entry in reversed(list(self._live.history.entries.values())):
             is_later = entry.outcome > outcome or not entry.outcome
+            is_later = is_later and entry.begun_position > begun_after
             if is_later and entry.kind in ACTING_KINDS and has_acted(self._live, entry.key):
                 return str(entry.key)
         return ""
