@@ -1,5 +1,6 @@
 """A context manager around a failed call may tell a sibling node, which then pays a fallback."""
 
+import asyncio
 import random
 import runpy
 from contextlib import asynccontextmanager, contextmanager
@@ -8,6 +9,7 @@ import pytest
 from langsmith import traceable
 from opentelemetry import trace
 from test_langgraph_outages import Card
+from test_langgraph_retries import Provider, retried
 from test_langgraph_serving import parallel
 from waiting import until_async
 
@@ -154,3 +156,30 @@ def test_a_context_manager_that_decorates_a_node_may_tell_a_sibling(app, way):
 
     first = {"thread": telling()(charge), "subgraph": invoke, "coroutine": await_charge}[way]
     card.assert_resume_keeps_failure(app, parallel(first=first, second=second))
+
+
+def test_a_session_does_not_prevent_a_retry(app):
+    pay = Provider("card")
+
+    class Session:
+        def __enter__(self):
+            pass
+
+        def __exit__(self, *_):
+            pass
+
+    async def charge():
+        with Session():
+            await pay("card")
+
+    async def node(state):
+        charging = asyncio.create_task(charge())
+        await asyncio.gather(mail(charging))
+        await charging
+
+    async def mail(charging):
+        await until_async(charging.done)
+        await pay("mail")
+
+    retried(app, node)
+    assert pay.calls == ["mail", "card"]

@@ -201,3 +201,29 @@ def test_a_retry_keeps_a_failure_that_a_finished_sibling_was_told(app, way, rest
         handle.resume_sync(retry=["node-*"])
         handle.result_sync(30)
     assert pay.calls == ["bank", "card"]
+
+
+def test_a_restart_does_not_make_an_outer_node_the_fallback_of_an_inner_one(app):
+    pay, told = Provider("card"), []
+
+    async def charge(state):
+        try:
+            await pay("card")
+        except EffectFailed:
+            told.append(True)
+            await until_async(lambda: pay.calls)
+            if current_run().attempt == 1:
+                raise RetryAfter(0) from None
+            raise
+
+    async def mail(state):
+        await until_async(lambda: told)
+        await pay("mail")
+
+    retry = RETRY._replace(retry_on=EffectFailed)
+    inner = StateGraph(State).add_node(charge, retry_policy=retry).add_edge(START, "charge")
+    graph = parallel(inner=inner.compile(), other=parallel(mail=mail).compile())
+    served = serve_graph(app, graph.compile(), name="g")
+    with app.worker():
+        served.submit_sync({"items": []}).result_sync(30)
+    assert pay.calls == ["mail", "card"]

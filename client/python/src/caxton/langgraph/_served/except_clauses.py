@@ -25,7 +25,6 @@ _TRIES = ast.Try, ast.TryStar
 _PRIVATE_CALLS = {
     *("str", "repr", "int", "len", "type", "isinstance", "getattr", "print"),
     *_QUIET_CALLS,
-    *("record_exception", "set_attribute", "add_event"),
     *("getLogger", "debug", "info", "warning", "error", "exception", "critical"),
     *("get", "close", "aclose"),
     *("current_run", "effect", "call", "say", "sleep"),
@@ -68,9 +67,9 @@ def is_invoked() -> bool:
     )
 
 
-def has_shared(error: BaseException) -> bool:
+def has_shared(error: BaseException, in_retry: bool = False) -> bool:
     """Whether it has passed a clause that can change something outside its function."""
-    return any(_may_tell(frame, line) for frame, line in walk_tb(error.__traceback__))
+    return any(_may_tell(frame, line, in_retry) for frame, line in walk_tb(error.__traceback__))
 
 
 def is_cleaning_up() -> bool:
@@ -99,11 +98,14 @@ def _package(frame: FrameType) -> str:
     return str(frame.f_globals.get("__name__")).partition(".")[0]
 
 
-def _may_tell(frame: FrameType, line: int) -> bool:
+def _may_tell(frame: FrameType, line: int, in_retry: bool = False) -> bool:
     if (package := _package(frame)) in _LIBRARIES:
         # A context manager that decorates a function leaves only this library's frame.
         return package == "contextlib" and not _is_quiet(frame, ast.Name("self"))
-    return _shares(frame.f_code, line) or not all(
+    # The program has asked for a retry, which a session or a rate limiter must not prevent.
+    if (shares := _shares(frame.f_code, line)) or in_retry:
+        return shares
+    return not all(
         _is_quiet(frame, item.context_expr)
         for block in _statements_around(frame.f_code, line)
         if isinstance(block, ast.With | ast.AsyncWith)

@@ -78,7 +78,7 @@ def _reactions(
     """Yields the calls that may have acted on a failure, inside the code that is being retried."""
     if not (branch := current_branch()) or not live.node_timeouts:
         return
-    shared = bool(error and has_shared(error))
+    shared = bool(error and has_shared(error, in_retry=True))
     for failure in failures:
         # The failure has not left the code that is retried, unless that has shared it.
         around = set(failure.branch.lineage())

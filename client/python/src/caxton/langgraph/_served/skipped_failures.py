@@ -25,18 +25,32 @@ class SkippedFailures:
         self._live, self._inherited = live, live.history.seen
         # A fork inherits notes, but may run their calls again.
         self._owner = f"caught-{fingerprint(live.history.run_id)[:8]}"
+        self._followers = f"followers-{fingerprint(live.history.run_id)[:8]}"
+        # The retry sees these itself, and knows their rounds.
+        self._new_followers: set[str] = set()
+
+    def note_follower(self, node: Node, key: str) -> None:
+        """An inner node or tool that was told of a failure is skipped once it has finished."""
+        history, is_inner = self._live.history, node.parent and node.parent.parent
+        if is_inner and history.failures and key not in history.entries:
+            self._new_followers.add(key)
+            outer = node.outermost_calls()
+            outer.note_inner(self._followers, {key: max(list(history.failures.values()))})
+            outer.start_flush()
 
     def keep_effect(self, node: Node, operation: Operation, error: BaseException | None) -> None:
         """`error` is the exception that an earlier round got from this operation."""
         key, failures = operation.key, self._live.history.failures
         if key not in failures or operation.rounds == 1 or operation.scope.owner:
             return
-        follower, is_inner = "", node.parent and node.parent.parent
+        follower = ""
         if self._is_unseen(node, key):
             follower = self._follower(failures[key])
-        elif is_inner and failures[key] <= self._inherited and error and has_shared(error):
-            # A sibling that was told of the failure is skipped if it had finished.
-            follower = self._follower(failures[key], self._live.history.entries[key].ended_position)
+        elif failures[key] <= self._inherited and error and has_shared(error, in_retry=True):
+            noted = dict(node.outermost_calls().inner[self._followers])
+            earlier = sorted(noted.keys() - self._new_followers - {key})
+            later = (each for each in earlier if noted[each] >= failures[key])
+            follower = next((each for each in later if has_acted(self._live, each)), "")
         if follower:
             keep_failure(self._live, key, follower)
 
@@ -75,11 +89,10 @@ class SkippedFailures:
             return False
         return not (wait := timeouts.waits.get(key)) or wait.branch.root() is not branch.root()
 
-    def _follower(self, outcome: int, begun_after: int = -1) -> str:
+    def _follower(self, outcome: int) -> str:
         """Returns an effect or child of any node that had not ended before that outcome."""
         for entry in reversed(list(self._live.history.entries.values())):
             is_later = entry.outcome > outcome or not entry.outcome
-            is_later = is_later and entry.begun_position > begun_after
             if is_later and entry.kind in ACTING_KINDS and has_acted(self._live, entry.key):
                 return str(entry.key)
         return ""
