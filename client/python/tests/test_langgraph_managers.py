@@ -44,7 +44,7 @@ def Factory():
 
 breaker, lock, gate = Breaker(), threading.Lock(), Gate(100)
 shop = types.SimpleNamespace(breaker=breaker, limit=threading.Semaphore(), Breaker=Breaker)
-turns, by_name = asyncio.Semaphore(), dict(card=breaker)
+turns, by_name = asyncio.Semaphore(), dict(card=breaker, lock=threading.Lock())
 Partial = functools.partial(Breaker)
 
 {define} charge(state):
@@ -58,7 +58,7 @@ TELLING = [
 ]
 QUIET = [
     *("lock", "own", "shop.limit", "threading.Semaphore()", "httpx.Client()", "open(__file__)"),
-    "tracer.start_as_current_span('card')",
+    *("tracer.start_as_current_span('card')", "by_name['lock']"),
 ]
 
 
@@ -68,7 +68,9 @@ QUIET = [
 )
 def test_a_resume_keeps_a_failure_only_if_a_manager_may_have_told_it(app, tmp_path, seed):
     rng, card, tells, is_async = random.Random(seed), Card(), seed % 2, seed % 4 > 1
-    blocks = [f"with {each}" for each in rng.sample(QUIET, rng.randint(1, 3))]
+    blocks = [
+        f"with {each}" for each in sorted({QUIET[seed // 4 % len(QUIET)], *rng.sample(QUIET, 2)})
+    ]
     blocks += ["async with turns"] * is_async + [f"with {TELLING[seed // 4]}"] * tells
     rng.shuffle(blocks)
     run = "await current_run()" if is_async else "current_run().sync"

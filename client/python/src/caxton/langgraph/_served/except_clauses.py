@@ -125,9 +125,14 @@ def _is_quiet(frame: FrameType, manager: ast.expr) -> bool:
 
 
 def _value(frame: FrameType, node: ast.expr) -> object:
-    """Returns the value of a dotted name without running the user's code, or None."""
+    """Returns the value of a name, attribute or item without running the user's code, or None."""
     if isinstance(node, ast.Attribute):
         return getattr_static(_value(frame, node.value), node.attr, None)
+    if isinstance(node, ast.Subscript):
+        items, key = _value(frame, node.value), _value(frame, node.slice)
+        return dict.get(items, key) if isinstance(items, dict) and type(key) in (str, int) else None
+    if isinstance(node, ast.Constant):
+        return node.value
     name, code = getattr(node, "id", ""), frame.f_code
     is_local = name in (*code.co_varnames, *code.co_cellvars, *code.co_freevars)
     return (frame.f_locals if is_local else frame.f_globals).get(name)
