@@ -93,7 +93,8 @@ def test_a_resume_keeps_a_failure_only_if_a_manager_may_have_told_it(app, tmp_pa
 
 def assert_resume_repairs(app, card, first):
     async def second(state):
-        await until_async(lambda: current_run()._live.history.failures)
+        # Until the error has left its node, the code that holds it may still tell anyone.
+        await until_async(lambda: current_run()._live.root.framework._failures.fatal)
         await card.fall_back()
 
     served = serve_graph(app, parallel(first=first, second=second).compile(), name="g")
@@ -176,7 +177,7 @@ def test_a_session_does_not_prevent_a_retry(app):
 
     async def node(state):
         charging = asyncio.create_task(charge())
-        await asyncio.gather(mail(charging))
+        await asyncio.create_task(mail(charging))
         await charging
 
     async def mail(charging):
