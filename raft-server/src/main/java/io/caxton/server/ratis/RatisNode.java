@@ -23,6 +23,7 @@ import io.caxton.server.ratis.leader.Transfers;
 import io.caxton.server.ratis.leader.VoteReturn;
 import io.caxton.server.ratis.link.Hurry;
 import io.caxton.server.ratis.link.Transport;
+import io.caxton.server.ratis.peer.AppendOrder;
 import io.caxton.server.ratis.peer.Cut;
 import io.caxton.server.ratis.peer.Inbox;
 import io.caxton.server.ratis.peer.LeaderLine;
@@ -87,7 +88,9 @@ record RatisNode(
     MembershipFile.in(current).requireWhole();
     TailRepair.repair(new LogFiles(current), newestSnapshot(storage, replicated), gate::shut);
     DurableVotes votes = new DurableVotes(current, directorySync, halt);
-    SnapshotInstaller snapshots = new SnapshotInstaller(replicated, fetcher, new SnapshotShelf());
+    AppendOrder order = new AppendOrder();
+    SnapshotInstaller snapshots =
+        new SnapshotInstaller(replicated, fetcher, new SnapshotShelf(), order);
     SnapshotTaker taker = new SnapshotTaker(replicated, snapshots);
     RatisStateMachine machine =
         new RatisStateMachine(replicated, snapshots, taker, votes, gate, options, halt);
@@ -97,7 +100,7 @@ record RatisNode(
     LeaderLine line = new LeaderLine();
     String nodeId = options.self().getNodeId();
     ThreadGroup threads = new RatisThreads(nodeId, halt);
-    Inbox inbox = new Inbox(nodeId, votes, gate, cut, whereabouts, line, options.tls());
+    Inbox inbox = new Inbox(nodeId, votes, gate, cut, whereabouts, line, order, options.tls());
     Transport transport =
         new Transport(port(options), inbox, whereabouts, options.tls(), threads, Appender::new);
     RaftServer server =

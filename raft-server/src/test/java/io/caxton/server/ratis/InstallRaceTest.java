@@ -7,10 +7,14 @@ import static org.awaitility.Awaitility.await;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.junit.jupiter.api.AfterEach;
@@ -19,9 +23,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** Ratis wakes the apply thread before it has reset its own log to an installed snapshot. */
+/** The apply thread resets the log to a fetched snapshot while other threads use the log. */
 @Tag("long")
 class InstallRaceTest {
+  private static final String LOG_WORKER =
+      "org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogWorker";
+
   @TempDir Path directory;
   private final Logger raftLog = (Logger) LoggerFactory.getLogger(RaftLog.class);
   private final AtomicInteger resets = new AtomicInteger();
@@ -76,5 +83,80 @@ class InstallRaceTest {
       cluster.awaitSame(absent);
       assertThat(absent.halts).isEmpty();
     }
+  }
+
+  @Test
+  void shouldAcknowledgeAppendsAfterFetchingASnapshotBeyondItsPendingWrites() throws Exception {
+    CompletableFuture<Void> fetch = new CompletableFuture<>();
+    CompletableFuture<Void> disk = new CompletableFuture<>();
+    CompletableFuture<Void> stalled = new CompletableFuture<>();
+    Logger worker = (Logger) LoggerFactory.getLogger(LOG_WORKER);
+    try (TestCluster cluster = new TestCluster(directory, 3).start()) {
+      try {
+        // given a node whose disk stalls with writes pending while it fetches a snapshot
+        TestCluster.Node absent = fallBehind(cluster);
+        worker.setLevel(Level.INFO);
+        worker.addAppender(
+            onNewSegment(
+                absent,
+                () -> {
+                  stalled.complete(null);
+                  disk.join();
+                }));
+        absent.beforeFetch =
+            (at, manifest) -> {
+              applyThread = Thread.currentThread();
+              fetch.join();
+            };
+        absent.start();
+        cluster.write(1000);
+        stalled.get(30, TimeUnit.SECONDS);
+
+        // when the snapshot that it gets is newer than its whole log
+        TestCluster.Node leader = cluster.leader();
+        absent.consensus.cutOff(Set.of(leader.id), 60_000);
+        cluster.write(1001);
+        for (TestCluster.Node node : cluster.nodes) {
+          if (node != absent) {
+            cluster.awaitSame(node);
+            node.consensus.takeSnapshot().get(30, TimeUnit.SECONDS);
+          }
+        }
+        fetch.complete(null);
+        cluster.awaitSame(absent);
+        await().until(() -> applyThread.getState() == Thread.State.TIMED_WAITING);
+        disk.complete(null);
+        absent.consensus.cutOff(Set.of(), 0);
+
+        // then it forms a majority with the leader
+        cluster.nodes.stream()
+            .filter(node -> node != leader && node != absent)
+            .forEach(TestCluster.Node::stop);
+        cluster.write(1002);
+        cluster.awaitSame(absent);
+        assertThat(absent.halts).isEmpty();
+      } finally {
+        fetch.complete(null);
+        disk.complete(null);
+        worker.detachAndStopAllAppenders();
+        worker.setLevel(null);
+      }
+    }
+  }
+
+  /** Runs the action on the thread that writes the node's log. */
+  private static Appender<ILoggingEvent> onNewSegment(TestCluster.Node node, Runnable action) {
+    Appender<ILoggingEvent> appender =
+        new UnsynchronizedAppenderBase<>() {
+          @Override
+          protected void append(ILoggingEvent event) {
+            String message = event.getFormattedMessage();
+            if (message.startsWith(node.id) && message.contains("created new log segment")) {
+              action.run();
+            }
+          }
+        };
+    appender.start();
+    return appender;
   }
 }

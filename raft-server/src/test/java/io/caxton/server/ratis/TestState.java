@@ -35,6 +35,7 @@ final class TestState implements Replicated {
   final AtomicLong restores = new AtomicLong();
   final AtomicLong newestAsked = new AtomicLong();
   volatile Runnable onSnapshot = () -> {};
+  volatile Runnable beforeApply = () -> {};
   volatile RuntimeException applyFailure;
 
   TestState(Path directory) throws IOException {
@@ -67,6 +68,7 @@ final class TestState implements Replicated {
 
   @Override
   public void apply(LogPosition at, Record record, Optional<Proposal> proposal) {
+    beforeApply.run();
     if (applyFailure != null) {
       throw applyFailure;
     }

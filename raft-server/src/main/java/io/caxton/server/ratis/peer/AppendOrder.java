@@ -2,6 +2,8 @@ package io.caxton.server.ratis.peer;
 
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.util.IOUtils;
+import org.apache.ratis.util.TimeDuration;
 import org.apache.ratis.util.function.CheckedSupplier;
 
 /**
@@ -9,11 +11,9 @@ import org.apache.ratis.util.function.CheckedSupplier;
  * them. Ratis acknowledges at once what its log holds already, also while that waits for the disk:
  * entries that a leader sends again would count as durable too early. Thread-safe.
  */
-final class AppendOrder {
-  private static final CompletableFuture<?> NONE = CompletableFuture.completedFuture(null);
-
+public final class AppendOrder {
   /** Completes, and never fails, when all so far have their answer. */
-  private CompletableFuture<?> answered = NONE;
+  private CompletableFuture<?> answered = CompletableFuture.completedFuture(null);
 
   synchronized <R> CompletableFuture<R> next(
       CheckedSupplier<CompletableFuture<R>, IOException> append) throws IOException {
@@ -23,8 +23,13 @@ final class AppendOrder {
     return reply;
   }
 
-  /** A snapshot has replaced the log: writes that waited are never done, and never answered. */
-  synchronized void forget() {
-    answered = NONE;
+  /**
+   * Runs an action that may reset the log, after all earlier appends are answered and before the
+   * next one starts. A reset discards pending writes, which would then hold up every later answer.
+   * The caller must not hold the division's lock.
+   */
+  public synchronized <R> R between(CheckedSupplier<R, IOException> action) throws IOException {
+    IOUtils.getFromFuture(answered, () -> "the pending log writes", TimeDuration.ONE_MINUTE);
+    return action.get();
   }
 }

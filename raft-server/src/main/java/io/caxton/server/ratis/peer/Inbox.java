@@ -16,7 +16,6 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.ReadIndexReplyProto;
 import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
@@ -48,9 +47,9 @@ public final class Inbox {
   private final Cut cut;
   private final Whereabouts whereabouts;
   private final LeaderLine line;
+  private final AppendOrder order;
   private final Callers callers;
   private final AtomicLong complainedNanos = new AtomicLong(System.nanoTime() - COMPLAINT_NANOS);
-  private final AppendOrder order = new AppendOrder();
   private final HeldEntries held = new HeldEntries();
   private volatile RaftServer server;
   private volatile Consumer<RaftPeerId> hurry;
@@ -62,6 +61,7 @@ public final class Inbox {
       Cut cut,
       Whereabouts whereabouts,
       LeaderLine line,
+      AppendOrder order,
       Optional<RatisTls> tls) {
     self = ByteString.copyFromUtf8(nodeId);
     this.votes = votes;
@@ -69,6 +69,7 @@ public final class Inbox {
     this.cut = cut;
     this.whereabouts = whereabouts;
     this.line = line;
+    this.order = order;
     callers = tls.map(RatisTls::callers).orElse(Callers.ALL_ALIKE);
   }
 
@@ -151,8 +152,7 @@ public final class Inbox {
 
   private CompletableFuture<AppendEntriesReplyProto> appendEntries(
       AppendEntriesRequestProto request) throws IOException {
-    RaftServer.Division division =
-        server.getDivision(ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId()));
+    RaftServer.Division division = division(request.getServerRequest());
     ListenerTimer.endBefore(request.getEntriesList(), division);
     CompletableFuture<AppendEntriesReplyProto> reply =
         order.next(() -> server.appendEntriesAsync(request));
@@ -172,11 +172,12 @@ public final class Inbox {
 
   private InstallSnapshotReplyProto install(InstallSnapshotRequestProto chunk) throws IOException {
     requireOwn(chunk.getServerRequest());
-    InstallSnapshotReplyProto reply = server.installSnapshot(chunk);
-    if (chunk.getSnapshotChunk().getDone() && reply.getResult() == InstallSnapshotResult.SUCCESS) {
-      order.forget();
-    }
-    return reply;
+    RaftServer.Division division = division(chunk.getServerRequest());
+    return order.between(() -> server.installSnapshot(OfferedMembers.screen(chunk, division)));
+  }
+
+  private RaftServer.Division division(RaftRpcRequestProto envelope) throws IOException {
+    return server.getDivision(ProtoUtils.toRaftGroupId(envelope.getRaftGroupId()));
   }
 
   private void requireVoter(RaftRpcRequestProto envelope) throws IOException {

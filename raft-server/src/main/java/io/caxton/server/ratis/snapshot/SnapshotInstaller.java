@@ -7,6 +7,7 @@ import io.caxton.server.consensus.SnapshotFetcher;
 import io.caxton.server.error.StartException;
 import io.caxton.server.ratis.disk.LogFiles;
 import io.caxton.server.ratis.disk.ShelvedManifest;
+import io.caxton.server.ratis.peer.AppendOrder;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +29,7 @@ public final class SnapshotInstaller {
   private final Replicated replicated;
   private final SnapshotFetcher fetcher;
   private final SnapshotShelf shelf;
+  private final AppendOrder appends;
   private volatile boolean closing;
 
   /** Ratis counts this snapshot as ours, the state does not have it yet; else null. */
@@ -39,10 +41,12 @@ public final class SnapshotInstaller {
   /** The state has all up to here, though Ratis counts from an older snapshot. */
   private volatile long coveredIndex = -1;
 
-  public SnapshotInstaller(Replicated replicated, SnapshotFetcher fetcher, SnapshotShelf shelf) {
+  public SnapshotInstaller(
+      Replicated replicated, SnapshotFetcher fetcher, SnapshotShelf shelf, AppendOrder appends) {
     this.replicated = replicated;
     this.fetcher = fetcher;
     this.shelf = shelf;
+    this.appends = appends;
   }
 
   public SnapshotShelf shelf() {
@@ -131,18 +135,22 @@ public final class SnapshotInstaller {
     synchronized (this) {
       position = reloadAlone();
     }
+    appends.between(() -> advanceLog(division, position));
+    pause.begin();
+    return position;
+  }
+
+  private static Void advanceLog(RaftServer.Division division, LogPosition position) {
     // A later snapshot than the one Ratis shipped may have been fetched: a log that ends before it
     // must go on behind it. One that has grown past it meanwhile must not be told, for Ratis would
     // drop the writes that wait and then find a gap.
-    // Ratis wakes this thread before it resets the log itself, which it does under the same lock.
     synchronized (division) {
       RaftLog log = division.getRaftLog();
       if (log.getNextIndex() <= position.index()) {
         log.onSnapshotInstalled(position.index());
       }
     }
-    pause.begin();
-    return position;
+    return null;
   }
 
   private LogPosition reloadAlone() throws IOException {

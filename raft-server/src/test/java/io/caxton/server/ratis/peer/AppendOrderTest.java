@@ -1,9 +1,11 @@
 package io.caxton.server.ratis.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
 class AppendOrderTest {
@@ -34,12 +36,15 @@ class AppendOrderTest {
   }
 
   @Test
-  void shouldNotWaitForWritesThatASnapshotMadeVoid() throws IOException {
-    assertThat(order.next(() -> onItsWayToDisk)).isNotDone();
+  void shouldResetTheLogOnlyAfterPendingWrites() throws Exception {
+    CompletableFuture<String> pending = order.next(() -> onItsWayToDisk);
+    FutureTask<Boolean> reset = new FutureTask<>(() -> order.between(pending::isDone));
+    Thread resetter = Thread.ofPlatform().start(reset);
+    await().until(() -> reset.isDone() || resetter.getState() == Thread.State.TIMED_WAITING);
 
-    order.forget();
+    onItsWayToDisk.complete("durable");
 
-    assertThat(answeredAtOnce()).isCompletedWithValue("known");
+    assertThat(reset.get()).isTrue();
   }
 
   private CompletableFuture<String> answeredAtOnce() throws IOException {
