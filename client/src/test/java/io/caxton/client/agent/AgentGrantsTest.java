@@ -77,7 +77,10 @@ class AgentGrantsTest extends AgentTestBase {
     Agent agent =
         agent(
                 task -> {
-                  finish.await();
+                  // A cold handler holds this monitor for seconds in recorded().
+                  synchronized (task) {
+                    finish.await();
+                  }
                   return DONE;
                 })
             .taskLease(Duration.ofSeconds(10))

@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** A task's handler and its grant. A cached handler gets a new grant after each suspension. */
 public final class RunningTask implements TaskContext {
@@ -61,11 +62,20 @@ public final class RunningTask implements TaskContext {
   /** The handler has no slot, and nothing to report if it ends. */
   private volatile boolean parked;
 
-  // Guarded by this.
-  private Thread handler;
-  private boolean ended;
+  private final AtomicBoolean extending = new AtomicBoolean();
+
+  /**
+   * The threads that renew leases take this lock and never the task's own monitor, which a handler
+   * can hold for seconds while it loads classes or waits for a carrier thread.
+   */
+  private final Object stopLock = new Object();
+
+  // Written under stopLock.
+  private volatile Thread handler;
+  private volatile boolean ended;
   private volatile Stop stop = Stop.NO;
-  private boolean extending;
+
+  // Written under this.
   private volatile Optional<RunHost> host = Optional.empty();
   private String runId;
 
@@ -123,20 +133,20 @@ public final class RunningTask implements TaskContext {
 
     Thread thread =
         Thread.ofVirtual().name("caxton-task-" + grant.getTaskId()).unstarted(this::work);
-    synchronized (this) {
+    synchronized (stopLock) {
       handler = thread;
     }
     thread.start();
   }
 
-  synchronized boolean isHandledBy(Thread thread) {
+  boolean isHandledBy(Thread thread) {
     return handler == thread && !ended;
   }
 
   private void work() {
     HandlerOutcome outcome = handle();
     Stop how;
-    synchronized (this) {
+    synchronized (stopLock) {
       ended = true;
       how = stop;
     }
@@ -214,20 +224,22 @@ public final class RunningTask implements TaskContext {
     return news;
   }
 
-  private synchronized boolean interrupt(Stop how) {
-    if (ended || stop.compareTo(how) >= 0) {
-      return false;
+  private boolean interrupt(Stop how) {
+    synchronized (stopLock) {
+      if (ended || stop.compareTo(how) >= 0) {
+        return false;
+      }
+      boolean first = stop == Stop.NO;
+      stop = how;
+      if (handler != null && first) {
+        handler.interrupt();
+        agent.later(STOP_WARNING_MILLIS, this::warnIfRunning);
+      }
+      return first && handler != null;
     }
-    boolean first = stop == Stop.NO;
-    stop = how;
-    if (handler != null && first) {
-      handler.interrupt();
-      agent.later(STOP_WARNING_MILLIS, this::warnIfRunning);
-    }
-    return first && handler != null;
   }
 
-  private synchronized void warnIfRunning() {
+  private void warnIfRunning() {
     if (!ended) {
       warn(
           "its handler has not returned "
@@ -242,13 +254,9 @@ public final class RunningTask implements TaskContext {
 
   /** Extends the lease when it is time to, one request at a time. */
   void extendIfDue(long nowNanos) {
-    synchronized (this) {
-      if (extending || stop == Stop.ABANDON || !lease.due(nowNanos)) {
-        return;
-      }
-      extending = true;
+    if (stop != Stop.ABANDON && lease.due(nowNanos) && extending.compareAndSet(false, true)) {
+      var unused = askForLease(Duration.ZERO, "");
     }
-    askForLease(Duration.ZERO, "");
   }
 
   private CompletableFuture<Boolean> askForLease(Duration length, String progress) {
@@ -261,9 +269,7 @@ public final class RunningTask implements TaskContext {
   }
 
   private boolean extended(Grant asked, long sentNanos, Integer millis, Throwable failure) {
-    synchronized (this) {
-      extending = false;
-    }
+    extending.set(false);
     if (failure == null) {
       lease.accepted(sentNanos, millis);
       return true;
@@ -389,8 +395,11 @@ public final class RunningTask implements TaskContext {
     }
   }
 
-  private synchronized boolean expired() {
-    return stop == Stop.EXPIRED;
+  private boolean expired() {
+    // The lock ensures that the interrupt has been delivered too.
+    synchronized (stopLock) {
+      return stop == Stop.EXPIRED;
+    }
   }
 
   Optional<LiveRun> live() {
