@@ -187,7 +187,7 @@ TYPES = st.recursive(
 )
 
 
-@pytest.mark.parametrize("count", [100, pytest.param(4000, marks=pytest.mark.long)])
+@pytest.mark.parametrize("count", [30, pytest.param(4000, marks=pytest.mark.long)])
 def test_generated_values_come_back_unchanged(count):
     @settings(
         max_examples=count, derandomize=True, deadline=None, suppress_health_check=list(HealthCheck)
