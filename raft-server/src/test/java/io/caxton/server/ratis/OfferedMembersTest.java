@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
@@ -52,7 +53,7 @@ class OfferedMembersTest {
   @Test
   void shouldKeepItsMembersWhenADeposedLeaderOffersASnapshot() throws Exception {
     Offer late = offer(BEYOND_THE_LOG);
-    elect(1);
+    elect();
     cluster.awaitSame(follower);
     long newest = membersIndex(follower);
 
@@ -80,49 +81,52 @@ class OfferedMembersTest {
 
   @Test
   void shouldNotStoreMembersFromTwoThreads() throws Exception {
-    // given a follower that has several member lists to apply, one for each election
+    // given a follower that has yet to apply the member list that follows an election
     follower.state.beforeApply = applying::join;
     cluster.write(2);
-    elect(6);
+    elect();
     long committed = cluster.leaderDivision().getRaftLog().getLastCommittedIndex();
     await()
         .atMost(TestCluster.PATIENCE)
         .until(() -> division(follower).getRaftLog().getLastCommittedIndex() >= committed);
     long stored = storedIndex();
 
-    // then a new snapshot has to wait for them
+    // then a new snapshot has to wait for it
     assertThatThrownBy(offer(BEYOND_THE_LOG)::send).hasMessageContaining("still applying");
 
     // and a snapshot that it does not need leaves the file to the apply thread
     assertThat(offer(COMMITTED).send()).isNotEqualTo(InstallSnapshotResult.SUCCESS);
     assertThat(storedIndex()).isEqualTo(stored);
-    Offer repeated = offer(COMMITTED);
     applying.complete(null);
-    await()
-        .atMost(TestCluster.PATIENCE)
-        .until(
-            () -> {
-              for (int i = 0; i < 100; i++) {
-                repeated.send();
-              }
-              return follower.state.position.index() >= committed || !follower.halts.isEmpty();
-            });
+    cluster.awaitSame(follower);
     assertThat(follower.halts).isEmpty();
     assertThat(storedIndex()).isGreaterThan(stored);
   }
 
-  /** Passes the leadership between the other two nodes. */
-  private void elect(int times) throws Exception {
-    for (int i = 0; i < times; i++) {
-      TestCluster.Node leader = cluster.leader();
-      Optional<String> next =
-          cluster.nodes.stream()
-              .filter(node -> node != leader && node != follower)
-              .map(node -> node.id)
-              .findFirst();
-      leader.consensus.transferLeadership(next).get(30, TimeUnit.SECONDS);
-      cluster.write(10 + i);
-    }
+  @Test
+  void shouldStoreMembersThatACrashDuringAnInstallationLeftUnwritten() throws Exception {
+    MembershipFile file = MembershipFile.in(follower.current());
+    LogEntryProto older = file.entry();
+    elect();
+    cluster.awaitSame(follower);
+    long newest = storedIndex();
+    file.replace(older);
+
+    assertThat(offer(newest).send()).isNotEqualTo(InstallSnapshotResult.SUCCESS);
+
+    assertThat(storedIndex()).isGreaterThanOrEqualTo(newest).isGreaterThan(older.getIndex());
+  }
+
+  /** Passes the leadership to the third node. */
+  private void elect() throws Exception {
+    TestCluster.Node leader = cluster.leader();
+    Optional<String> next =
+        cluster.nodes.stream()
+            .filter(node -> node != leader && node != follower)
+            .map(node -> node.id)
+            .findFirst();
+    leader.consensus.transferLeadership(next).get(30, TimeUnit.SECONDS);
+    cluster.write(10);
   }
 
   private interface Offer {

@@ -22,9 +22,10 @@ final class OfferedMembers {
     long own = division.getRaftConf().getLogEntryIndex();
     long offered = chunk.getLastRaftConfigurationLogEntryProto().getIndex();
     long committed = division.getRaftLog().getLastCommittedIndex();
+    long covered = chunk.getSnapshotChunk().getTermIndex().getIndex();
     boolean deposed = chunk.getLeaderTerm() < division.getInfo().getCurrentTerm();
-    boolean needed = chunk.getSnapshotChunk().getTermIndex().getIndex() > committed;
-    if (deposed || (!needed && offered <= own)) {
+    // A list that the snapshot covers is never applied, and a crash may have kept it from the file.
+    if (deposed || (covered <= committed && own > covered && own >= offered)) {
       return chunk.toBuilder().clearLastRaftConfigurationLogEntryProto().build();
     }
     if (division.getInfo().getLastAppliedIndex() < Math.min(own, committed)) {
