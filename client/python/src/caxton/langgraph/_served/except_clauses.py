@@ -130,7 +130,9 @@ def _value(frame: FrameType, node: ast.expr) -> object:
         return getattr_static(_value(frame, node.value), node.attr, None)
     if isinstance(node, ast.Subscript):
         items, key = _value(frame, node.value), _value(frame, node.slice)
-        return dict.get(items, key) if isinstance(items, dict) and type(key) in (str, int) else None
+        # A proxy can pass isinstance without being a dictionary.
+        is_plain = issubclass(type(items), dict) and type(key) in (str, int)
+        return dict.get(items, key) if is_plain and isinstance(items, dict) else None
     if isinstance(node, ast.Constant):
         return node.value
     name, code = getattr(node, "id", ""), frame.f_code
