@@ -26,6 +26,11 @@ os.environ.update(
 )
 
 
+def pytest_collection_modifyitems(items):
+    # Three idle nodes use a tenth of a CPU, so they start as late as possible.
+    items.sort(key=lambda item: "session_cluster" in item.fixturenames)
+
+
 @pytest.fixture
 def app(caxton_server):
     with caxton.Client() as client:

@@ -126,6 +126,7 @@ def test_a_run_that_needs_a_driver_is_explained(app, caxton_server):
         caxton_server.check(waiting, timeout=2)
 
 
+@pytest.mark.long
 async def test_a_correct_agent_passes(app, caxton_server):
     ledger, wires = {}, []
 

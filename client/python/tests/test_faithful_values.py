@@ -187,8 +187,13 @@ TYPES = st.recursive(
 )
 
 
-@pytest.mark.parametrize("count", [30, pytest.param(4000, marks=pytest.mark.long)])
-def test_generated_values_come_back_unchanged(count):
+@pytest.mark.parametrize("count", [100, pytest.param(4000, marks=pytest.mark.long)])
+def test_generated_values_come_back_unchanged(count, monkeypatch):
+    # Hypothesis would parse every imported module of the project to collect its constants.
+    monkeypatch.setattr(
+        "hypothesis.internal.conjecture.providers.is_local_module_file", lambda path: False
+    )
+
     @settings(
         max_examples=count, derandomize=True, deadline=None, suppress_health_check=list(HealthCheck)
     )

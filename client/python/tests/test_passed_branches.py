@@ -138,7 +138,7 @@ async def test_a_race_of_threads_keeps_its_payee(app, loser):
 
 
 @pytest.mark.parametrize(
-    "seed", [*range(10), *(pytest.param(n, marks=pytest.mark.long) for n in range(10, 16))]
+    "seed", [*range(5), *(pytest.param(n, marks=pytest.mark.long) for n in range(5, 16))]
 )
 async def test_generated_races_pay_one_winner(app, seed):
     """Each pass finds other branches stuck, before or between their steps."""

@@ -63,6 +63,7 @@ class MonitoringTest {
   }
 
   @Test
+  @Tag("long")
   void shouldRingForEachFaultInTimeAndNotBefore() throws IOException {
     // given the alarms beside the faults that were made for them
     Path rules = Prometheus.shipped("caxton-alarms.yml");

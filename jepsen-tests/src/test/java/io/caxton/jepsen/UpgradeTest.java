@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Nodes of the released build and of this one in one cluster, on the same data. */
 @Tag("compatibility")
-@Tag("slow")
+@Tag("long")
 class UpgradeTest {
 
   private static final Optional<ReleasedBuild> TODAY = Optional.empty();
@@ -81,7 +81,6 @@ class UpgradeTest {
 
   @ParameterizedTest
   @EnumSource
-  @Tag("long")
   void shouldTakeSnapshotsOfTheOtherBuildUntilTheLevelIsRaised(ReleasedBuild build) {
     Optional<ReleasedBuild> released = Optional.of(build);
     // given a cluster of the released build

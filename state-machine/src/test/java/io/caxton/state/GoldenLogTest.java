@@ -49,7 +49,7 @@ class GoldenLogTest {
 
   @ParameterizedTest
   @MethodSource("logs")
-  @Tag("slow")
+  @Tag("long")
   void shouldDoSoFromItsSnapshots(Path log) throws Exception {
     Limits limits = GoldenLog.Under.of(log).limits();
     StateMachine machine = new StateMachine(limits);

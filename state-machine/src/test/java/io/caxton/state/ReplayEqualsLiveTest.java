@@ -39,6 +39,9 @@ class ReplayEqualsLiveTest {
   private static final int RECORDS_BETWEEN_LOADS = 50;
   private static final int RECORDS_BETWEEN_SNAPSHOTS = 10;
 
+  /** The invariants read the whole state, so only the long tier checks them after every record. */
+  private static final int RECORDS_PER_CHECK = Boolean.getBoolean("caxton.long") ? 1 : 10;
+
   @TempDir Path directory;
 
   @Test
@@ -69,7 +72,9 @@ class ReplayEqualsLiveTest {
           history.opened(result.reply().getOpenSession().getSessionId());
         }
       }
-      Invariants.check(live);
+      if (i % RECORDS_PER_CHECK == 0) {
+        Invariants.check(live);
+      }
       assertThat(reloaded.nextDeadlineTick()).isEqualTo(live.nextDeadlineTick());
       assertThat(reloaded.nextScheduleWallMillis()).isEqualTo(live.nextScheduleWallMillis());
       assertThat(chained.nextDeadlineTick()).isEqualTo(live.nextDeadlineTick());

@@ -169,7 +169,7 @@ class RunCheckTest extends WorkflowTestBase {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("long")
   void shouldPassACorrectAgent() {
     AtomicInteger runs = new AtomicInteger();
     check(
