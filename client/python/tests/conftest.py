@@ -1,4 +1,5 @@
 import os
+import re
 import uuid
 from pathlib import Path
 
@@ -26,7 +27,21 @@ os.environ.update(
 )
 
 
+def is_adapter_variant(item):
+    """Whether this is one of several hand-written cases that run a framework on a server."""
+    cases = getattr(item, "callspec", None)
+    is_adapter = re.search("langgraph|openai_agents|pydantic_ai|test_agent_", item.nodeid)
+    is_variant = cases and "seed" not in cases.params and "_docs" not in item.path.name
+    return is_adapter and is_variant and "caxton_server" in item.fixturenames
+
+
 def pytest_collection_modifyitems(items):
+    sampled = set()
+    for item in items:
+        if is_adapter_variant(item) and not item.get_closest_marker("long"):
+            if item.function in sampled:
+                item.add_marker("long")
+            sampled.add(item.function)
     # Three idle nodes use a tenth of a CPU, so they start as late as possible.
     items.sort(key=lambda item: "session_cluster" in item.fixturenames)
 

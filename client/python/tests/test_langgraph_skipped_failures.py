@@ -159,7 +159,7 @@ def test_a_fallback_that_pays_only_in_a_retry_keeps_the_failure(app, way):
 
 
 @pytest.mark.parametrize("restart", ["resume", "attempt"])
-@pytest.mark.parametrize("way", [pytest.param("subgraph", marks=pytest.mark.long), "tools"])
+@pytest.mark.parametrize("way", ["tools", "subgraph"])
 def test_a_retry_keeps_a_failure_that_a_finished_sibling_was_told(app, way, restart):
     pay, told = Provider("card"), []
 

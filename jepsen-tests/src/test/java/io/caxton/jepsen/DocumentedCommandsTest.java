@@ -19,6 +19,9 @@ import picocli.CommandLine.ParameterException;
 @Tag("api")
 class DocumentedCommandsTest {
   private static final Path HOME = Path.of(System.getProperty("caxton.home", ".."));
+  private static final CommandLine SERVER = io.caxton.server.Main.commandLine();
+  private static final CommandLine TOOLS = Main.commandLine();
+  private static final CommandLine CLIENT = io.caxton.client.cli.Main.commandLine();
   private static final Pattern BLOCK = Pattern.compile("(?ms)^ *```(\\w*)\\n(.*?)^ *```$");
   private static final String WORD = "(?:'[^']*'|\"[^\"]*\"|\\$\\([^)]*\\)|[^\\s'\"|&;<>()])+";
 
@@ -110,9 +113,9 @@ class DocumentedCommandsTest {
             .toArray(String[]::new);
     CommandLine parser =
         switch (words[0]) {
-          case "server", "config", "rescue", "inspect" -> io.caxton.server.Main.commandLine();
-          case "jepsen", "sim" -> Main.commandLine();
-          default -> io.caxton.client.cli.Main.commandLineFor(words);
+          case "server", "config", "rescue", "inspect" -> SERVER;
+          case "jepsen", "sim" -> TOOLS;
+          default -> CLIENT;
         };
     collectErrors(parser);
     return parser.parseArgs(words).asCommandLineList().stream()

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** What holds for the main code of every module: this one sees them all. */
 @Tag("packaging")
+@Tag("long")
 class PackagesTest {
   /** Programs import its classes by these names. */
   private static final String RELEASED = "io.caxton.client";
