@@ -208,11 +208,16 @@ class SafetyTest {
     try (TestCluster cluster = new TestCluster(directory, 1).start()) {
       // given a bit flipped below a snapshot
       TestCluster.Node node = cluster.leader();
-      for (long tick = 1; tick <= 20; tick++) {
-        node.propose(tick).get(10, TimeUnit.SECONDS);
+      while (true) {
+        cluster.write(1);
+        long covered = node.consensus.takeSnapshot().get(10, TimeUnit.SECONDS).index();
+        node.stop();
+        // After a pause of the JVM, the node's re-election may have begun a later segment.
+        if (new LogFiles(node.current()).segments().getLast().start() <= covered) {
+          break;
+        }
+        node.start();
       }
-      node.consensus.takeSnapshot().get(10, TimeUnit.SECONDS);
-      node.stop();
       flipLastEntry(node);
 
       // when, then
