@@ -161,7 +161,7 @@ def test_mistakes_in_definitions_are_explained():
 
 
 FORKING_WORKER = """
-import multiprocessing, sys
+import multiprocessing, sys, time
 from caxton import App
 
 app = App()
@@ -175,7 +175,15 @@ def call(n):
 
 @app.task(attempts=1)
 def forking(run):
-    with multiprocessing.get_context("fork").Pool(2) as pool:
+    context = multiprocessing.get_context("fork")
+    for _ in range(20):
+        child = context.Process(target=time.sleep, args=(20,))
+        child.start()
+        child.terminate()
+        child.join()
+        if not child.exitcode:
+            print("a child survived SIGTERM", flush=True)
+    with context.Pool(2) as pool:
         results = pool.map(call, range(4)) + [call(4)]
     print("forked", flush=True)
     sys.stdin.readline()

@@ -2,9 +2,6 @@
 
 from __future__ import annotations
 
-import os
-import signal
-import threading
 import time
 from collections.abc import Awaitable, Callable
 from typing import TYPE_CHECKING, Any, Protocol, TypeVar, overload
@@ -12,6 +9,7 @@ from typing import TYPE_CHECKING, Any, Protocol, TypeVar, overload
 from caxton._log import log
 from caxton._protocol import Message, pb
 from caxton._runtime import run_sync
+from caxton._runtime.signals import stop_signals
 from caxton._time import Duration
 from caxton._worker.intake import Served
 from caxton._worker.run_cache import CACHED_BYTES_DEFAULT, CACHED_RUNS_DEFAULT
@@ -144,32 +142,11 @@ class App:
             version=version,
         )
         self._await_cluster()
-        pid = os.getpid()
-        previous: dict[int, Any] = {}
-        received: list[int] = []
-
-        def restore() -> None:
-            for number, handler in previous.items():
-                signal.signal(number, handler)
-
-        def on_signal(number: int, frame: object) -> None:
-            restore()
-            received.append(number)
-            # A process that a handler forked inherits this function, and must still terminate.
-            if os.getpid() != pid:
-                signal.raise_signal(number)
-
-        if threading.current_thread() is threading.main_thread():
-            for number in (signal.SIGTERM, signal.SIGINT):
-                previous[number] = signal.signal(number, on_signal)
-        try:
-            with worker:
-                # A signal handler cannot safely take a lock, so this polls.
-                while not received and not worker._stopping.done:
-                    time.sleep(0.1)
-            worker.wait_sync()
-        finally:
-            restore()
+        with stop_signals() as received, worker:
+            # A signal handler cannot safely take a lock, so this polls.
+            while not received and not worker._stopping.done:
+                time.sleep(0.1)
+        worker.wait_sync()
 
     def _await_cluster(self) -> None:
         """A worker often starts before its cluster, or during an outage."""
