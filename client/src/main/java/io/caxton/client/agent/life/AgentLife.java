@@ -261,6 +261,11 @@ public final class AgentLife implements Life {
     }
   }
 
+  /** For work that may block, because the timer renews leases. */
+  void laterOnOwnThread(long millis, Runnable run) {
+    later(millis, () -> Thread.startVirtualThread(() -> orStop(run)));
+  }
+
   /** The timer would swallow it, and an agent without this part would seem to live. */
   private void orStop(Runnable part) {
     try {

@@ -53,8 +53,8 @@ final class GrantIntake {
             .addAllHeldGrants(agent.runs().heldGrants())
             .build();
     stream = Optional.of(agent.granted().stream(open, new Listener()));
-    // The refresh takes the lock of each run, for which the timer that renews leases must not wait.
-    agent.later(REFRESH_MILLIS, () -> Thread.startVirtualThread(agent.cache()::refresh));
+    // The refresh takes the lock of each run.
+    agent.laterOnOwnThread(REFRESH_MILLIS, agent.cache()::refresh);
   }
 
   /** False if the cluster was below feature level 12 when the stream opened. */
