@@ -1,7 +1,9 @@
 package io.caxton.testkit;
 
+import static io.caxton.client.durable.HistoryEntry.State.DONE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.caxton.client.CaxtonClient;
@@ -138,7 +140,10 @@ class RunReplayTest {
     try (Worker worker = Worker.builder(client).handle(tools, withTools(20)).start()) {
       RunHandle<String> handle = tools.submit(client, "");
       handle.awaitQuestion("ask/ok", Duration.ofSeconds(30));
-      caxton.advance(Duration.ZERO);
+      // The run can be suspended between two jobs of the pool, so advance() may return too early.
+      await()
+          .atMost(Duration.ofSeconds(30))
+          .until(() -> handle.history().stream().filter(e -> e.state() == DONE).count() == 20);
       RunReplay replay = export(handle.id());
       assertThat(replay.against(tools, withTools(20)))
           .isEqualTo(new ReplayReport(handle.id(), List.of(), List.of()));
