@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.caxton.v1.TaskState;
+import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -50,6 +51,38 @@ class AgentGrantsTest extends AgentTestBase {
     assertThat(agent.stopped()).isNotDone();
     cluster.node(0).resume();
     agent.close();
+  }
+
+  @Test
+  void shouldNotWaitForTheLockOfARunThatItStops() {
+    CountDownLatch locked = new CountDownLatch(2);
+    CompletableFuture<Void> finish = new CompletableFuture<>();
+    TaskHandler holdsItsLock =
+        task -> {
+          synchronized (field(field(task.recorded(), "live"), "lock")) {
+            locked.countDown();
+            finish.join();
+          }
+          return DONE;
+        };
+    try (Agent agent = agent(holdsItsLock).start()) {
+      submit("a", "b");
+      await().until(() -> locked.getCount() == 0);
+      cluster.node(0).pause();
+      pass(Duration.ofMillis(9_100));
+      try {
+        await().until(() -> agent.stats().interrupted() == 2);
+      } finally {
+        finish.complete(null);
+        cluster.node(0).resume();
+      }
+    }
+  }
+
+  private static Object field(Object owner, String name) throws ReflectiveOperationException {
+    Field field = owner.getClass().getDeclaredField(name);
+    field.setAccessible(true);
+    return field.get(owner);
   }
 
   @Test

@@ -16,8 +16,10 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -46,6 +48,7 @@ public final class AgentLife implements Life {
   private final GrantIntake intake;
   private final Watchdog watchdog;
   private final ScheduledThreadPoolExecutor timer;
+  private final ThreadPoolExecutor aside;
   private final CompletableFuture<StopReason> stopped = new CompletableFuture<>();
   private final AtomicBoolean draining = new AtomicBoolean();
   private volatile OptionalLong graceBegunNanos = OptionalLong.empty();
@@ -69,6 +72,10 @@ public final class AgentLife implements Life {
     renewals = new Renewals(this, sentNanos, registered.getRegisteredPosition());
     intake = new GrantIntake(this);
     watchdog = new Watchdog(this);
+    // Its thread ends when idle, so it can still stop handlers after the agent has stopped.
+    aside =
+        new ThreadPoolExecutor(
+            0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), this::timerThread);
     timer = new ScheduledThreadPoolExecutor(1, this::timerThread);
     timer.setRemoveOnCancelPolicy(true);
     timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
@@ -261,9 +268,17 @@ public final class AgentLife implements Life {
     }
   }
 
-  /** For work that may block, because the timer renews leases. */
-  void laterOnOwnThread(long millis, Runnable run) {
-    later(millis, () -> Thread.startVirtualThread(() -> orStop(run)));
+  /**
+   * Runs work that takes a run's lock. Leases depend on the timer and the network threads, so those
+   * must not wait for a handler.
+   */
+  void aside(Runnable run) {
+    aside.execute(() -> orStop(run));
+  }
+
+  /** Logs on a new thread, because the program's log handler may block. */
+  public void warn(String problem) {
+    Thread.startVirtualThread(() -> LOG.log(System.Logger.Level.WARNING, problem));
   }
 
   /** The timer would swallow it, and an agent without this part would seem to live. */

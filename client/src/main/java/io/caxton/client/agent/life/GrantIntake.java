@@ -53,8 +53,7 @@ final class GrantIntake {
             .addAllHeldGrants(agent.runs().heldGrants())
             .build();
     stream = Optional.of(agent.granted().stream(open, new Listener()));
-    // The refresh takes the lock of each run.
-    agent.laterOnOwnThread(REFRESH_MILLIS, agent.cache()::refresh);
+    agent.later(REFRESH_MILLIS, () -> agent.aside(agent.cache()::refresh));
   }
 
   /** False if the cluster was below feature level 12 when the stream opened. */
@@ -129,8 +128,7 @@ final class GrantIntake {
       return;
     }
     if (unsupported && takeTurns) {
-      AgentLife.LOG.log(
-          System.Logger.Level.WARNING,
+      agent.warn(
           "agent "
               + agent.config().id()
               + " tries its queues in order, because taking turns requires feature level 11");
@@ -145,8 +143,7 @@ final class GrantIntake {
       received();
       response.getCancelledList().forEach(grant -> agent.runs().lost(GrantKey.of(grant)));
       if (response.getAtLimit() && !warned.getAndSet(true)) {
-        AgentLife.LOG.log(
-            System.Logger.Level.WARNING,
+        agent.warn(
             "runs of %s are waiting because this worker is at its concurrency limit of %d. Raise concurrency, or start more workers"
                 .formatted(agent.config().queues(), agent.config().concurrency()));
       }

@@ -137,7 +137,7 @@ final class RunHost implements Host {
     if (parked) {
       wake();
     } else {
-      scheduler.notified();
+      agent.aside(scheduler::notified);
     }
     return !scheduler.isClosed();
   }

@@ -18,7 +18,6 @@ import io.caxton.v1.DocumentWrite;
 import io.caxton.v1.Grant;
 import io.caxton.v1.Label;
 import io.caxton.v1.TaskState;
-import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -219,7 +218,7 @@ public final class RunningTask implements TaskContext {
   boolean stop(Stop how) {
     boolean news = interrupt(how);
     if (news) {
-      live().ifPresent(run -> run.scheduler().stop());
+      live().ifPresent(run -> agent.aside(run.scheduler()::stop));
     }
     return news;
   }
@@ -249,7 +248,7 @@ public final class RunningTask implements TaskContext {
   }
 
   void warn(String problem) {
-    AgentLife.LOG.log(Level.WARNING, "agent " + agent.id() + ", task " + taskId() + ": " + problem);
+    agent.warn("agent " + agent.id() + ", task " + taskId() + ": " + problem);
   }
 
   /** Extends the lease when it is time to, one request at a time. */

@@ -11,7 +11,6 @@ import io.caxton.v1.ErrorReason;
 import io.caxton.v1.Message;
 import io.caxton.v1.MessageId;
 import io.caxton.v1.OpenInbox;
-import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -181,8 +180,7 @@ final class Inbox {
     if (back != null) {
       back.forget(id.getSeq());
     }
-    AgentLife.LOG.log(
-        Level.WARNING,
+    agent.warn(
         "agent "
             + agent.id()
             + " could not handle message "

@@ -140,8 +140,7 @@ final class MessageWorker<S> implements Runnable {
     long tookNanos = System.nanoTime() - begunNanos;
     if (handling && tookNanos > slowNanos) {
       slowNanos *= 2;
-      AgentLife.LOG.log(
-          Level.WARNING,
+      agent.warn(
           "agent "
               + agent.id()
               + " has been handling one message for "
