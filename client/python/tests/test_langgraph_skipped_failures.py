@@ -15,7 +15,8 @@ from test_langgraph_serving import State, answer, parallel
 from waiting import until_async
 
 from caxton import EffectFailed, RetryAfter, RunFailed, current_run
-from caxton.langgraph import serve_graph
+from caxton.errors import Unavailable
+from caxton.langgraph import CaxtonSaver, serve_graph
 
 WAYS = ["task", "subgraph"]
 
@@ -160,8 +161,19 @@ def test_a_fallback_that_pays_only_in_a_retry_keeps_the_failure(app, way):
 
 @pytest.mark.parametrize("restart", ["resume", "attempt"])
 @pytest.mark.parametrize("way", ["tools", "subgraph"])
-def test_a_retry_keeps_a_failure_that_a_finished_sibling_was_told(app, way, restart):
+@pytest.mark.parametrize("outages", [1, 0])
+def test_a_retry_keeps_a_failure_that_a_finished_sibling_was_told(
+    app, way, restart, outages, monkeypatch
+):
     pay, told = Provider("card"), []
+    save, errors = CaxtonSaver.aput_writes, [Unavailable("an outage")] * outages
+
+    async def lose_the_note(saver, config, writes, *rest):
+        if errors and "followers-" in str(writes):
+            raise errors.pop()
+        await save(saver, config, writes, *rest)
+
+    monkeypatch.setattr(CaxtonSaver, "aput_writes", lose_the_note)
 
     async def charge(state: dict | None = None) -> None:
         """Pays."""
@@ -197,7 +209,7 @@ def test_a_retry_keeps_a_failure_that_a_finished_sibling_was_told(app, way, rest
         handle.resume_sync()
         with pytest.raises(RunFailed, match="card"):
             handle.result_sync(30)
-        assert pay.calls == ["bank"]
+        assert pay.calls == ["bank"] and not errors
         handle.resume_sync(retry=["node-*"])
         handle.result_sync(30)
     assert pay.calls == ["bank", "card"]

@@ -77,6 +77,8 @@ class Calls:
         self._retried: set[Slot] = set()
         self._save, self._batches, self._lock = save, max(saved, default=0), threading.RLock()
         self._unsaved: Notes = {}
+        # The notes of the write in progress, and of failed writes before it.
+        self._unconfirmed: Notes = {}
         self._round, self._twins = 0, Twins([])
         self._saving: Job[None] | None = None
 
@@ -102,9 +104,16 @@ class Calls:
         if saving := self._saving:
             await saving.wait()
 
+    async def confirm_writes(self) -> None:
+        """Like `flush`, but only for the notes whose write has been started."""
+        if saving := self._saving:
+            await saving.wait()
+            if saving.error:
+                await self.flush()
+
     def start_flush(self) -> Job[None] | None:
         with self._lock:
-            if self._unsaved:
+            if self._unsaved or (self._saving and self._saving.error):
                 self._batches += 1
                 self._saving = start_io(self._write(self._saving, self._batches, self._unsaved))
                 self._unsaved = {}
@@ -113,7 +122,9 @@ class Calls:
     async def _write(self, before: Job[None] | None, number: int, batch: Notes) -> None:
         if before:
             await before.wait()
-        await self._save(number, batch)
+        self._unconfirmed = self._unconfirmed | batch
+        await self._save(number, self._unconfirmed)
+        self._unconfirmed = {}
 
     def claim(
         self, round: int, call: Slot, nodes: set[str], caller: object, variables: Digests

@@ -387,8 +387,9 @@ class Execution:
             result = await self._execute(node, task)
         await self._skipped.note_caught(node)
         await node.calls.finish_writes()
-        # The notes about its effects must be saved before the node counts as finished.
-        await node.outermost_calls().finish_writes()
+        if (outer := node.outermost_calls()) is not node.calls:
+            # The notes about its effects must be saved before the node counts as finished.
+            await outer.confirm_writes()
         if writes:
             fresh = [write for write in task.writes if write[0] in renewed]
             task.writes.clear()
