@@ -1,8 +1,14 @@
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { closeSync, mkdtempSync, openSync, rmSync } from "node:fs";
+import { open } from "node:fs/promises";
 import { connect, createServer } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { test } from "node:test";
 import { App, Client } from "caxton-sdk";
 import { testServer } from "caxton-sdk/testing";
+import { EMPTY, method } from "../dist/protocol/index.js";
 import { Channel } from "../dist/transport/channel.js";
 import { errorFor } from "../dist/transport/status.js";
 import { listen } from "./listen.js";
@@ -42,6 +48,34 @@ test("64 callers run each step once although connections break before responses"
   );
   assert.equal(steps, 64 * 4 * 3);
   assert(cuts > 3);
+});
+
+test("a client reconnects by name while handlers fill the thread pool", async (t) => {
+  const server = await testServer(t);
+  const address = server.address.replace("127.0.0.1", "localhost");
+  const call = async () => {
+    const channel = new Channel(address);
+    try {
+      await channel.unary(method("GetNode").path, EMPTY, 10_000, false);
+    } finally {
+      channel.close("done");
+    }
+  };
+  await call();
+  // Opening a named pipe blocks a thread of the pool until the pipe has a writer.
+  const folder = mkdtempSync(join(tmpdir(), "caxton-"));
+  const pipe = join(folder, "pipe");
+  execFileSync("mkfifo", [pipe]);
+  const threads = Number(process.env.UV_THREADPOOL_SIZE ?? 4);
+  const jobs = Array.from({ length: threads }, () => open(pipe));
+  try {
+    await assert.doesNotReject(call);
+  } finally {
+    const writer = openSync(pipe, "r+");
+    for (const job of jobs) await (await job).close();
+    closeSync(writer);
+    rmSync(folder, { recursive: true });
+  }
 });
 
 test("only a conclusive error settles a lost response", async (t) => {

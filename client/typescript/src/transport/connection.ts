@@ -2,6 +2,7 @@ import http2 from "node:http2";
 import { type CaxtonError, Unavailable } from "../errors.js";
 import { asError } from "../failures.js";
 import { secureContext, type Tls } from "../tls.js";
+import { lookup } from "./lookup.js";
 import { fromTrailers, noResponse } from "./status.js";
 import type { Token } from "./token.js";
 
@@ -115,6 +116,7 @@ export class Connection {
     readonly token?: Token,
   ) {
     const session = http2.connect(`${tls ? "https" : "http"}://${address}`, {
+      lookup,
       secureContext: tls && secureContext(tls),
       settings: { initialWindowSize: WINDOW_BYTES },
       // The default of 10 MB would reset streams during a burst of large requests.

@@ -6,6 +6,7 @@ import { now } from "../time.js";
 import type { Tls } from "../tls.js";
 import { Channel } from "./channel.js";
 import { type ChosenCluster, ClusterGuard, peers } from "./cluster-guard.js";
+import { resolveEarly } from "./lookup.js";
 import type { Token } from "./token.js";
 
 // With this header, a node responds when it becomes the leader, or after 200 ms.
@@ -149,7 +150,10 @@ export class LeaderFinder {
           this.#endSearch();
           return;
         }
-        if (!objection) for (const peer of peers(node)) this.addresses.add(peer);
+        for (const peer of objection ? [] : peers(node)) {
+          if (!this.addresses.has(peer)) resolveEarly(peer);
+          this.addresses.add(peer);
+        }
         const current = node.term >= (this.#node?.term ?? 0) || now() - begun > OLD_TERM_MILLIS;
         if (node.role === pb.NodeRole.LEADER && node.ready && current && !objection) {
           this.#adopt(channel, node);
