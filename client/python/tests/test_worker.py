@@ -1,9 +1,13 @@
 import asyncio
+import contextlib
+import logging
+import multiprocessing
 import signal
 import subprocess
 import sys
 import threading
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from opentelemetry import trace
@@ -206,6 +210,50 @@ def test_a_worker_forks_and_drains_on_sigterm(app, caxton_server):
         finally:
             worker.kill()
     assert handle.result_sync(timeout=5) == [0, 2, 4, 6, 8]
+
+
+def test_the_timeouts_of_a_forked_child_are_not_recorded(app, caxton_server):
+    def child():
+        with ThreadPoolExecutor(1) as pool, contextlib.suppress(TimeoutError):
+            pool.submit(time.sleep, 0.3).result(0.01)
+
+    @app.task(attempts=1)
+    def forking(run):
+        run.step("first", lambda: 1)
+        process = multiprocessing.get_context("fork").Process(target=child)
+        process.start()
+        process.join()
+        return process.exitcode
+
+    with app.worker():
+        assert (handle := forking.submit_sync()).result_sync(30) == 0
+    assert [entry.key for entry in handle.history_sync()] == ["first"]
+
+
+def test_a_blocked_log_handler_does_not_stop_the_worker(app):
+    blocked, released, logged = threading.Event(), threading.Event(), []
+
+    class Slow(logging.Handler):
+        def emit(self, record):
+            blocked.set()
+            logged.append(released.wait(20))
+
+    @app.task(attempts=1)
+    def report(run, fails):
+        if fails:
+            raise ValueError("down")
+        return run.step("s", lambda: "done")
+
+    logging.getLogger("caxton").addHandler(handler := Slow())
+    try:
+        with app.worker():
+            report.submit_sync(True)
+            assert blocked.wait(30)
+            assert report.call_sync(False) == "done"
+            released.set()
+    finally:
+        logging.getLogger("caxton").removeHandler(handler)
+    assert logged == [True]
 
 
 async def test_tenants_take_turns_and_the_worker_keeps_their_limit(app, caxton_server):

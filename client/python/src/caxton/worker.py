@@ -8,7 +8,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from caxton._environment import allows_lost_changes
-from caxton._log import log
+from caxton._log import flush_log, log
 from caxton._runtime import (
     Promise,
     blocking,
@@ -135,6 +135,7 @@ class Worker:
         ):
             if outcome:
                 log.warning("the worker did not stop cleanly", exc_info=outcome)
+        await flush_log()
         self._stopped.set(None)
 
     async def _check_loop(self) -> None:

@@ -58,7 +58,11 @@ if hasattr(os, "register_at_fork"):
     os.register_at_fork(after_in_child=lambda: _generations.append(_Threads()))
 
 
-def _loop(name: str) -> AbstractEventLoop:
+def existing_loop(name: str) -> AbstractEventLoop | None:
+    return _generations[-1].loops.get(name)
+
+
+def named_loop(name: str) -> AbstractEventLoop:
     threads = _generations[-1]
     if name not in threads.loops:
         with threads.lock:
@@ -78,12 +82,17 @@ def _run_loop(loop: AbstractEventLoop) -> None:
 
 def io_loop() -> AbstractEventLoop:
     """The loop for connections and leases. It never runs user code."""
-    return _loop("caxton-io")
+    return named_loop("caxton-io")
+
+
+def is_io_thread() -> bool:
+    loop = asyncio._get_running_loop()
+    return loop is not None and loop is existing_loop("caxton-io")
 
 
 def handler_loop() -> AbstractEventLoop:
     """The loop for the async handlers of workers that were started from blocking code."""
-    return _loop("caxton-handlers")
+    return named_loop("caxton-handlers")
 
 
 def post(
