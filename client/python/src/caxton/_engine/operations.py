@@ -102,6 +102,8 @@ async def _perform(live: Invocation, operation: Operation, work: Work) -> None:
     try:
         if operation.earlier:
             await _follow(live, operation, operation.earlier)
+        if operation.save_notes:
+            await operation.save_notes()
         value, recorded = await work(), True
     except OperationFailed as error:
         failure, recorded = error, True

@@ -6,7 +6,7 @@ import asyncio
 import math
 import threading
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Awaitable, Callable, Sequence
 from contextvars import ContextVar
 from functools import cached_property
 from typing import Any, Protocol
@@ -152,6 +152,8 @@ class Operation(Ticket):
     # The try that is running, and an effect's EffectCall for it.
     inner: Scope | None = None
     call: object = None
+    # Makes a framework's notes durable before the call.
+    save_notes: Callable[[], Awaitable[None]] | None = None
     # The same operation in a framework's earlier round, if that had not finished.
     earlier: Operation | None = None
     # A later round has taken over this wait.

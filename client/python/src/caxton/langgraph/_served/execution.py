@@ -147,7 +147,7 @@ class Execution:
             error = self._failures.raised.get(operation.key)
             keep_handled_failure(self._live, operation.key, error)
             self._skipped.keep_effect(node, operation, error)
-            self._skipped.note_follower(node, operation.key)
+            self._skipped.note_follower(node, operation)
             node.owner.calls.keep_failures()
             for each in node.lineage():
                 each.owner.calls.note_effect(operation.key, self._live.scheduler.operations)

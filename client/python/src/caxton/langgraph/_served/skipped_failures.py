@@ -29,14 +29,15 @@ class SkippedFailures:
         # The retry sees these itself, and knows their rounds.
         self._new_followers: set[str] = set()
 
-    def note_follower(self, node: Node, key: str) -> None:
+    def note_follower(self, node: Node, operation: Operation) -> None:
         """An inner node or tool that was told of a failure is skipped once it has finished."""
         history, is_inner = self._live.history, node.parent and node.parent.parent
-        if is_inner and history.failures and key not in history.entries:
+        if is_inner and history.failures and (key := operation.key) not in history.entries:
             self._new_followers.add(key)
             outer = node.outermost_calls()
             outer.note_inner(self._followers, {key: max(list(history.failures.values()))})
             outer.start_flush()
+            operation.save_notes = outer.confirm_writes
 
     def keep_effect(self, node: Node, operation: Operation, error: BaseException | None) -> None:
         """`error` is the exception that an earlier round got from this operation."""
