@@ -2,31 +2,45 @@
 // jobs. A worker that needs a new connection to renew its leases must not wait behind those.
 import dns from "node:dns";
 import type { LookupFunction } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
+import { asError } from "../failures.js";
 
 const PATIENCE_MILLIS = 250;
 
 const known = new Map<string, dns.LookupAddress[]>();
+const pending = new Map<string, Promise<dns.LookupAddress[]>>();
+
+/** Callers share a lookup, so that reconnections do not pile up behind a slow name server. */
+function resolve(host: string): Promise<dns.LookupAddress[]> {
+  let answer = pending.get(host);
+  if (!answer) {
+    answer = dns.promises
+      .lookup(host, { all: true, hints: process.platform === "win32" ? 0 : dns.ADDRCONFIG })
+      .then((addresses) => (known.set(host, addresses), addresses))
+      .finally(() => pending.delete(host));
+    pending.set(host, answer);
+  }
+  return answer;
+}
 
 /** Uses the previous answer for a host if the new one is late. */
 export const lookup: LookupFunction = (host, options, callback) => {
-  let answered = false;
-  const answer = (error: Error | null, addresses: dns.LookupAddress[] = []) => {
-    if (answered) return;
-    answered = true;
-    const [first] = addresses;
-    if (options.all || !first) callback(error, addresses);
-    else callback(error, first.address, first.family);
-  };
   const previous = known.get(host);
-  if (previous) setTimeout(answer, PATIENCE_MILLIS, null, previous).unref();
-  dns.lookup(host, { ...options, all: true }, (error, addresses) => {
-    if (!error) known.set(host, addresses);
-    answer(error, addresses);
-  });
+  const fallback = previous ? [sleep(PATIENCE_MILLIS, previous, { ref: false })] : [];
+  Promise.race([resolve(host), ...fallback]).then(
+    (addresses) => {
+      const [first] = addresses;
+      if (options.all || !first) callback(null, addresses);
+      else callback(null, first.address, first.family);
+    },
+    (error: unknown) => {
+      callback(asError(error), []);
+    },
+  );
 };
 
 /** Resolves a node's host name before a connection needs it. */
 export function resolveEarly(address: string): void {
   const host = address.slice(0, address.lastIndexOf(":"));
-  if (!host.startsWith("[") && !known.has(host)) lookup(host, { hints: dns.ADDRCONFIG }, () => {});
+  if (!host.startsWith("[")) resolve(host).catch(() => {});
 }
