@@ -275,6 +275,7 @@ final class Effect {
     }
     EffectTry one = new EffectTry(operation, number);
     boolean inDoubt = settled.equals(REPEATED);
+    live.interrupted();
     if (operation.stopped.isDone() && !inDoubt) {
       notMade(one);
       throw new Dropped();
