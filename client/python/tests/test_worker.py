@@ -230,7 +230,8 @@ def test_the_timeouts_of_a_forked_child_are_not_recorded(app, caxton_server):
     assert [entry.key for entry in handle.history_sync()] == ["first"]
 
 
-def test_a_blocked_log_handler_does_not_stop_the_worker(app):
+@pytest.mark.parametrize("problem", ["a failure", "a warning under the run's lock"])
+def test_a_blocked_log_handler_does_not_stop_the_worker(app, problem):
     blocked, released, logged = threading.Event(), threading.Event(), []
 
     class Slow(logging.Handler):
@@ -240,20 +241,25 @@ def test_a_blocked_log_handler_does_not_stop_the_worker(app):
 
     @app.task(attempts=1)
     def report(run, fails):
-        if fails:
+        if fails and problem == "a failure":
             raise ValueError("down")
+        if fails:
+            with run._live.lock:
+                logging.getLogger("caxton").warning("the arguments have changed")
         return run.step("s", lambda: "done")
 
     logging.getLogger("caxton").addHandler(handler := Slow())
     try:
         with app.worker():
-            report.submit_sync(True)
+            first = report.submit_sync(True)
             assert blocked.wait(30)
+            with contextlib.suppress(RunFailed):
+                first.result_sync(30)
             assert report.call_sync(False) == "done"
             released.set()
     finally:
         logging.getLogger("caxton").removeHandler(handler)
-    assert logged == [True]
+    assert logged and all(logged)
 
 
 async def test_tenants_take_turns_and_the_worker_keeps_their_limit(app, caxton_server):

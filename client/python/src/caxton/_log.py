@@ -2,6 +2,7 @@
 
 import atexit
 import logging
+from collections.abc import Callable
 from contextvars import copy_context
 
 from caxton._runtime import Promise, post, run_sync
@@ -14,23 +15,29 @@ _FLUSH_SECONDS = 5
 _THREAD = "caxton-log"
 
 
-def _leave_io_loop(record: logging.LogRecord) -> bool:
-    """The I/O loop renews leases, so it must not wait for the program's log handlers."""
-    if not is_io_thread():
-        return True
-    post(named_loop(_THREAD), copy_context().run, log.handle, record)
-    return False
+def defer_records(condition: Callable[[], bool]) -> None:
+    """Calls the program's log handlers on another thread whenever the condition is true."""
+
+    def is_immediate(record: logging.LogRecord) -> bool:
+        if deferred := condition():
+            post(named_loop(_THREAD), copy_context().run, log.handle, record)
+        return not deferred
+
+    log.addFilter(is_immediate)
 
 
 async def flush_log() -> None:
-    """Waits for the records that the I/O loop has logged so far."""
+    """Waits for the records that have been deferred so far."""
     if loop := existing_loop(_THREAD):
         handled: Promise[None] = Promise()
         post(loop, handled.set, None)
         await handled.wait(_FLUSH_SECONDS)
 
 
-log.addFilter(_leave_io_loop)
+# The I/O loop renews leases, so it must not wait for a log handler.
+defer_records(is_io_thread)
+for _name in ("hpack.hpack", "hpack.table"):
+    logging.getLogger(_name).addFilter(lambda _: not is_io_thread())
 atexit.register(lambda: run_sync(flush_log()))
 
 

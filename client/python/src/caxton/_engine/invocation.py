@@ -29,7 +29,7 @@ from caxton._engine.thread_hooks import starter, watch_threads
 from caxton._engine.thread_keys import owner_mark, owning_call
 from caxton._engine.wait_hooks import watch_waits
 from caxton._engine.witnesses import Witness, note_action
-from caxton._log import log
+from caxton._log import defer_records, log
 from caxton._protocol import Message, pb
 from caxton._runtime import Promise, start_io, worker_loop
 from caxton.errors import FinalFailure, HandlerExit, LeaseLost
@@ -38,6 +38,16 @@ T = TypeVar("T")
 
 
 current_invocation: ContextVar[Invocation | None] = ContextVar("caxton_run", default=None)
+
+
+def _holds_run_lock() -> bool:
+    context = None if current_invocation.get() else starter()
+    live = context.get(current_invocation) if context else current_invocation.get()
+    return bool(live and live.lock._is_owned())  # type: ignore[attr-defined]
+
+
+# The I/O loop takes that lock too.
+defer_records(_holds_run_lock)
 
 
 class _Entered(list[Token[Any]]):
