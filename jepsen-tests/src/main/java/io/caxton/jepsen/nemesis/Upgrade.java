@@ -219,6 +219,7 @@ final class Upgrade implements Nemesis {
     // The others occur if the node was stopped before it had stored the new level.
     return errorLine.contains("not started")
         || errorLine.contains("a command that this version does not know")
-        || errorLine.contains("and this build knows " + released.featureLevel() + ":");
+        || errorLine.contains("and this build knows " + released.featureLevel() + ":")
+        || errorLine.contains("supports levels up to " + released.featureLevel() + ":");
   }
 }

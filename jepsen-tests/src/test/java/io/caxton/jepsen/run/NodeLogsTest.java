@@ -120,6 +120,13 @@ class NodeLogsTest {
     assertThat(check("upgrade-1a072859").answer()).isEqualTo(Verdict.Answer.VALID);
     assertThat(check("kill").answer()).isEqualTo(Verdict.Answer.INVALID);
 
+    says(
+        halt,
+        "io.caxton.state.limit.NewerLevelException: the cluster is at feature level 12, but this"
+            + " version of Caxton supports levels up to 11: upgrade this node");
+    assertThat(check("upgrade-7c72a15c").answer()).isEqualTo(Verdict.Answer.VALID);
+    assertThat(check("upgrade-1a072859").answer()).isEqualTo(Verdict.Answer.INVALID);
+
     says(halt, "java.lang.IllegalStateException: something else");
     assertThat(check("upgrade-1a072859").answer()).isEqualTo(Verdict.Answer.INVALID);
   }
