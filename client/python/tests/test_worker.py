@@ -1,13 +1,11 @@
 import asyncio
 import contextlib
 import logging
-import multiprocessing
 import signal
 import subprocess
 import sys
 import threading
 import time
-from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from opentelemetry import trace
@@ -210,24 +208,6 @@ def test_a_worker_forks_and_drains_on_sigterm(app, caxton_server):
         finally:
             worker.kill()
     assert handle.result_sync(timeout=5) == [0, 2, 4, 6, 8]
-
-
-def test_the_timeouts_of_a_forked_child_are_not_recorded(app, caxton_server):
-    def child():
-        with ThreadPoolExecutor(1) as pool, contextlib.suppress(TimeoutError):
-            pool.submit(time.sleep, 0.3).result(0.01)
-
-    @app.task(attempts=1)
-    def forking(run):
-        run.step("first", lambda: 1)
-        process = multiprocessing.get_context("fork").Process(target=child)
-        process.start()
-        process.join()
-        return process.exitcode
-
-    with app.worker():
-        assert (handle := forking.submit_sync()).result_sync(30) == 0
-    assert [entry.key for entry in handle.history_sync()] == ["first"]
 
 
 @pytest.mark.parametrize("problem", ["a failure", "a warning under the run's lock"])

@@ -3,9 +3,9 @@
 import base64
 import re
 from collections.abc import Callable
-from functools import cached_property
 
 from caxton._protocol import Message
+from caxton._runtime.lazy import lazy
 from caxton.encryption import PayloadCodec
 from caxton.errors import PayloadError, UnreadablePayload
 
@@ -35,7 +35,7 @@ class Envelopes:
     def __init__(self, find_codec: Callable[[], PayloadCodec | None] = lambda: None) -> None:
         self._find_codec = find_codec
 
-    @cached_property
+    @lazy
     def codec(self) -> PayloadCodec | None:
         return self._find_codec()
 

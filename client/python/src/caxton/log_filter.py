@@ -2,8 +2,7 @@
 
 import logging
 
-from caxton._engine.invocation import current_invocation
-from caxton._engine.thread_hooks import starter
+from caxton._engine.invocation import calling_invocation
 
 
 class RunIdFilter(logging.Filter):
@@ -12,15 +11,6 @@ class RunIdFilter(logging.Filter):
     def filter(self, record: logging.LogRecord) -> bool:
         # A record may have its id already, from the thread that put it into a QueueHandler.
         if not hasattr(record, "run_id"):
-            record.run_id = _run_id() or "-"
+            live = calling_invocation()
+            record.run_id = (live and live.grant.task_id) or "-"
         return True
-
-
-def _run_id() -> str:
-    live = current_invocation.get()
-    if not live and (context := starter()):
-        live = context.get(current_invocation)
-        # A library's background thread can outlive the handler that happened to start it.
-        if live and live.root.closed:
-            return ""
-    return str(live.grant.task_id) if live else ""

@@ -6,7 +6,6 @@ import json
 from collections.abc import Callable
 from concurrent.futures import Future
 from contextvars import Context, copy_context
-from functools import cached_property
 from typing import Any
 
 from caxton._engine import places
@@ -24,6 +23,7 @@ from caxton._engine.thread_timeouts import BranchTimeout, extend, keys_here
 from caxton._engine.ticks import Ticks
 from caxton._log import log, unwrap
 from caxton._protocol import pb
+from caxton._runtime.lazy import lazy
 from caxton.errors import HandlerExit, OperationFailed, RetryAfter
 
 _PREFIX = "caxton-timer-"
@@ -258,14 +258,14 @@ class Detours:
             start_remote(live, operation, None if known else pb.RunItem(step={"value": True}))
             live.scheduler.advance(scope)
 
-    @cached_property
+    @lazy
     def _records(self) -> dict[str, Any]:
         prefix = self._scope.prefix
         entries = self._live.history.begun_in(prefix)
         own = [each for each in entries if each.key.startswith(prefix + _PREFIX) and each.result]
         return {each.key: json.loads(each.result) for each in own}
 
-    @cached_property
+    @lazy
     def _keys_by_mark(self) -> dict[str, list[str]]:
         keys: dict[str, list[str]] = {}
         for key, record in self._records.items():

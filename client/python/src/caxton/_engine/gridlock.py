@@ -32,6 +32,9 @@ class Gridlock:
     """Replays are identified by numbers, in the order of their starts."""
 
     def __init__(self) -> None:
+        self.reset()
+
+    def reset(self) -> None:
         self._lock = threading.Lock()
         self._waits: dict[int, _Wait] = {}
         # The names of the limited operations, while replays yield.

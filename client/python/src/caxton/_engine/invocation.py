@@ -15,6 +15,7 @@ from caxton._engine.arguments import ArgumentGuard
 from caxton._engine.call_sites import branch_site, call_site
 from caxton._engine.continuation import Continuation, UnreadSignals
 from caxton._engine.divergence import ACTING_KINDS, DivergenceGuard
+from caxton._engine.forks import watch_forks
 from caxton._engine.history import History
 from caxton._engine.journal import Agent, Journal
 from caxton._engine.keys import KEY_CHARACTERS_MAX, KeySpace, escape, kind_name
@@ -40,9 +41,17 @@ T = TypeVar("T")
 current_invocation: ContextVar[Invocation | None] = ContextVar("caxton_run", default=None)
 
 
+def calling_invocation() -> Invocation | None:
+    """Returns the invocation whose code is running, also in a thread that it has started."""
+    if live := current_invocation.get():
+        return live
+    live = context.get(current_invocation) if (context := starter()) else None
+    # A library's background thread can outlive the handler that happened to start it.
+    return None if live and live.root.closed else live
+
+
 def _holds_run_lock() -> bool:
-    context = None if current_invocation.get() else starter()
-    live = context.get(current_invocation) if context else current_invocation.get()
+    live = calling_invocation()
     return bool(live and live.lock._is_owned())  # type: ignore[attr-defined]
 
 
@@ -63,6 +72,7 @@ class Invocation:
     def __init__(self, agent: Agent, subject: Message, grant: Message, host: Host) -> None:
         watch_threads()
         watch_waits()
+        watch_forks(calling_invocation)
         self.agent = agent
         self.grant = grant
         # The user's function, whose closure outlives this pass.

@@ -56,6 +56,10 @@ class OutputWriter:
         if not self._sending:
             self._send, self._start = _discard, lambda write: None
 
+    def continue_in_child(self, lock: threading.RLock) -> None:
+        """After a fork, the parent completes the write that is in progress."""
+        self._lock, self.written, self._changed, self._sending = lock, None, False, False
+
     def has_text(self, prefix: str) -> bool:
         with self._lock:
             return any(self._said.get(each) for each in (prefix, *self._nested.get(prefix, ())))

@@ -8,7 +8,6 @@ import threading
 import time
 from collections.abc import Awaitable, Callable, Sequence
 from contextvars import ContextVar
-from functools import cached_property
 from typing import Any, Protocol
 
 from caxton._engine.activity import Activity
@@ -19,6 +18,7 @@ from caxton._engine.order import DeliveryQueue, Ticket
 from caxton._engine.ticks import Ticks
 from caxton._protocol import pb
 from caxton._runtime import Promise, is_blocking
+from caxton._runtime.lazy import lazy
 from caxton.charge import Charge
 from caxton.errors import HandlerExit, OperationFailed
 
@@ -85,7 +85,7 @@ class Scope(KeySpace):
         self.running: set[Operation] = set()
         self.waiters: set[Waiter] = set()
 
-    @cached_property
+    @lazy
     def queue(self) -> DeliveryQueue[Operation]:
         return DeliveryQueue(self.history, self.prefix)
 

@@ -4,7 +4,6 @@ They inherit no context. Outside a handler's context, the wrappers only pass the
 """
 
 import asyncio
-import os
 import threading
 from collections.abc import Callable
 from concurrent.futures import Future, ThreadPoolExecutor
@@ -32,7 +31,7 @@ def handler_context() -> Context | None:
     return copy_context() if current_activity.get() else starter()
 
 
-def _leave_handler() -> None:
+def leave_handler() -> None:
     """A forked child's waits and threads are not part of the handler that forked it."""
     current_activity.set(None)
     submitter.set(None)
@@ -41,8 +40,6 @@ def _leave_handler() -> None:
 
 @cache
 def watch_threads() -> None:
-    if hasattr(os, "register_at_fork"):
-        os.register_at_fork(after_in_child=_leave_handler)
     plain_submit: Callable[..., Future[Any]] = ThreadPoolExecutor.submit
     plain_start = threading.Thread.start
 

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import asyncio
+import mmap
 import time
 from collections.abc import Awaitable, Callable, Iterable
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING, Any, TypeVar
 
 from caxton._protocol import Message, pb
 from caxton._runtime import Promise, sleep, start_io
@@ -31,14 +32,24 @@ class AgentLease:
         self.older_cluster = False
         self.agent_id = agent_id
         self.epoch = epoch
-        self.expires = time.monotonic() + seconds
+        self._expiry: Any = [time.monotonic() + seconds]
         self.ended: Promise[CaxtonError | None] = Promise()
         self.held: Callable[[], Iterable[Message]] = list
         self.on_renewed: Callable[[Message], None] = lambda renewed: None
         self.ended.on_done(start_io(self._renew(seconds)).cancel)
 
+    @property
+    def expires(self) -> float:
+        return float(self._expiry[0])
+
+    def share_expiry(self) -> None:
+        """Lets the processes that are forked from now on see the renewals."""
+        if isinstance(self._expiry, list):
+            shared = memoryview(mmap.mmap(-1, 8)).cast("d")
+            shared[0], self._expiry = self.expires, shared
+
     def end(self, error: CaxtonError | None = None) -> None:
-        self.expires = 0
+        self._expiry[0] = 0
         self.ended.set(error)
 
     async def close(self) -> None:
@@ -117,7 +128,7 @@ class AgentLease:
                 result = await asyncio.wait_for(self.retry(send), self.expires - sent)
                 if not self.ended.done:
                     # The cluster counts from a later moment, so it never ends the lease earlier.
-                    self.expires = sent + result.renewed.lease_millis / 1000
+                    self._expiry[0] = sent + result.renewed.lease_millis / 1000
                     self.on_renewed(result.renewed)
         except asyncio.TimeoutError:
             self.end(LeaseLost("the lease could not be renewed in time", "AGENT_LOST"))

@@ -49,6 +49,7 @@ class OfflineRun(Invocation):
             client=client,
             references=client._references,
             expires=math.inf,
+            share_expiry=lambda: None,
             older_cluster=False,
             reports=set(),
             item=lambda name, field, item: self._answer(item),
