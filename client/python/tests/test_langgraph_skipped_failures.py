@@ -167,11 +167,12 @@ def test_a_retry_keeps_a_failure_that_a_finished_sibling_was_told(
     app, way, restart, outages, monkeypatch
 ):
     pay, told, executions = Provider("card"), [], itertools.count()
-    save, errors = CaxtonSaver.aput_writes, [Unavailable("an outage")] * outages
+    save, errors, lost = CaxtonSaver.aput_writes, [Unavailable("an outage")] * outages, []
 
     async def lose_the_note(saver, config, writes, *rest):
         if errors and "followers-" in str(writes):
-            raise errors.pop()
+            lost.append(errors.pop())
+            raise lost[-1]
         await save(saver, config, writes, *rest)
 
     monkeypatch.setattr(CaxtonSaver, "aput_writes", lose_the_note)
@@ -214,6 +215,7 @@ def test_a_retry_keeps_a_failure_that_a_finished_sibling_was_told(
         handle = served.submit_sync({"items": []})
         with suppress(RunFailed):
             handle.result_sync(30)
+        assert bool(lost) == bool(outages)
         if outages > 1 and pay.calls == ["card"]:
             return  # The fallback could not save its note, so it was not called.
         with pytest.raises(RunFailed, match="card"):

@@ -275,6 +275,7 @@ final class Effect {
     }
     EffectTry one = new EffectTry(operation, number);
     boolean inDoubt = settled.equals(REPEATED);
+    // The worker stops its runs on another thread, which may not have reached this one yet.
     live.interrupted();
     if (operation.stopped.isDone() && !inDoubt) {
       notMade(one);
