@@ -10,8 +10,10 @@ import io.caxton.jepsen.run.RunResult;
 import io.caxton.jepsen.run.Workloads;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -81,6 +83,7 @@ class JepsenTest {
   @ParameterizedTest
   @ValueSource(strings = {"upgrade", "upgrade-1a072859", "upgrade-7c72a15c"})
   @Tag("long")
+  @Timeout(value = 25, unit = TimeUnit.MINUTES)
   void shouldServeAndAgreeWhileNodesAreUpgradedOneByOne(String nemesis)
       throws InterruptedException {
     Needs.programs("tar", "xz");

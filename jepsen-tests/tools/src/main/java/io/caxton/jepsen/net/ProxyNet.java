@@ -78,13 +78,19 @@ public final class ProxyNet implements Net {
 
   private void connect(Socket dialled, String host, InetSocketAddress to) {
     sockets.add(dialled);
-    String from = Diallers.host(dialled, hostsOfProcesses.get()).orElse(Link.CLIENTS);
     Socket inner = new Socket();
     sockets.add(inner);
     try {
+      // Peers redial a stopped node constantly, and identifying each attempt would occupy a CPU.
+      if (cut.isEmpty()) {
+        inner.connect(to);
+      }
+      String from = Diallers.host(dialled, hostsOfProcesses.get()).orElse(Link.CLIENTS);
       // A connection over a cut link is not refused, it is not made.
       holdBack(new Link(from, host));
-      inner.connect(to);
+      if (!inner.isConnected()) {
+        inner.connect(to);
+      }
       inner.setTcpNoDelay(true);
       dialled.setTcpNoDelay(true);
       Thread.ofVirtual().start(() -> pump(inner, dialled, new Link(host, from)));
