@@ -7,7 +7,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from waiting import until_suspended
+from waiting import until, until_suspended
 
 import caxton
 from caxton import App, RunFailed
@@ -48,10 +48,10 @@ def run_job(item):
     return jobs[-1](item)
 
 
-def in_pool(job):
+def in_pool(job, items="abcd", **options):
     jobs.append(job)
-    with multiprocessing.get_context("fork").Pool(2) as pool:
-        return pool.map_async(run_job, "abcd", 1).get(20)
+    with multiprocessing.get_context("fork").Pool(2, **options) as pool:
+        return pool.map_async(run_job, items, 1).get(20)
 
 
 @pytest.mark.parametrize("beside", ["an effect", "a child", "a thread", "text", "a lock"])
@@ -128,6 +128,83 @@ def test_a_wait_in_a_pool_fails_instead_of_hanging(app, ledger, in_effect):
     with app.worker(), pytest.raises(RunFailed, match="only the handler's own process can wait"):
         forking.submit_sync().result_sync(60)
     assert len(ledger.items()) == len(set(ledger.items()))
+
+
+def test_a_pool_runs_async_code_long_pauses_and_children(app, ledger):
+    @app.task
+    def echo(run, value):
+        return value
+
+    async def pay(call, item):
+        if item == "a" and call.number == 1:
+            raise ConnectionRefusedError
+        return ledger.pay(call, item)
+
+    @app.task(attempts=1)
+    def forking(run):
+        def job(item):
+            run.effect(item, pay, item, tries=2, backoff=5.1)
+            run.start(f"echo-{item}", echo, item, detached=True)
+
+        in_pool(job)
+
+    with app.worker():
+        (handle := forking.submit_sync()).result_sync(60)
+    assert len(handle.history_sync()) == 8
+    assert ledger.items() == list("abcd")
+
+
+@pytest.mark.parametrize("in_step", [False, True])
+def test_a_job_cannot_hide_the_end_of_the_attempt(app, ledger, in_step):
+    @app.task(attempts=2)
+    def forking(run):
+        def pay(call, item):
+            if item == "a" and call.number == 1:
+                raise TimeoutError
+            return ledger.pay(call, item)
+
+        def job(item):
+            with contextlib.suppress(Exception):
+                return run.effect(item, pay, item)
+
+        return run.step("pool", in_pool, job) if in_step else in_pool(job)
+
+    with app.worker():
+        assert forking.submit_sync().result_sync(60) == list("abcd")
+    assert ledger.items() == list("abcd")
+
+
+def test_the_replacements_of_a_pool_use_the_same_keys(app, ledger):
+    orders = ["dcba", "abcd"]
+
+    @app.task(attempts=1)
+    def forking(run):
+        def work():
+            in_pool(lambda i: run.effect(i, ledger.pay, i), orders.pop(), maxtasksperchild=1)
+            if orders:
+                raise ValueError("try again")
+
+        run.step("pool", work, backoff=0)
+
+    with app.worker():
+        forking.submit_sync().result_sync(60)
+    assert ledger.items() == list("abcd")
+
+
+def test_a_pool_of_a_stopped_handler_fails_instead_of_hanging(app):
+    errors = []
+
+    @app.task(attempts=1)
+    def forking(run):
+        run._live.stop("the lease has ended")
+        try:
+            in_pool(lambda item: run.step(item, int))
+        except Exception as error:
+            errors.append(error)
+
+    with app.worker():
+        forking.submit_sync()
+        assert "the lease has ended" in str(until(lambda: errors)[0])
 
 
 def test_the_timeouts_of_a_forked_child_are_not_recorded(app, caxton_server):

@@ -6,21 +6,24 @@ Only the forking thread exists in the child, so nothing that the parent had in p
 from __future__ import annotations
 
 import os
+import threading
+import time
 from collections.abc import Callable
 from functools import cache
 from typing import TYPE_CHECKING
 
 from caxton._engine.divergence import DivergenceGuard
+from caxton._engine.fork_failure import ForkFailure
 from caxton._engine.gridlock import gridlock
 from caxton._engine.history import History
 from caxton._engine.order import DeliveryQueue, Stall
 from caxton._engine.scheduler import Scheduler
 from caxton._engine.scope import Operation, Scope, current_scope
 from caxton._engine.suspension import Host, Pin
-from caxton._engine.thread_hooks import leave_handler
+from caxton._engine.thread_hooks import leave_handler, starter
 from caxton._protocol import Message
-from caxton._runtime import Promise
-from caxton.errors import FinalFailure
+from caxton._runtime import Promise, start_io, worker_loop
+from caxton.errors import FinalFailure, LeaseLost
 
 if TYPE_CHECKING:
     from caxton._engine.invocation import Invocation
@@ -50,11 +53,13 @@ class _ChildScope(Scope):
 
 
 class _ChildScheduler(Scheduler):
-    def __init__(self, live: Invocation) -> None:
+    can_wait = False
+
+    def __init__(self, live: Invocation, keyed: Scope, failure: ForkFailure | None) -> None:
         super().__init__(live.journal, live.history, Host())
-        forking = live.scope()
         self.root = _ChildScope(self, live.root)
-        self.forking = _ChildScope(self, forking) if forking.owner else self.root
+        self.keyed = _ChildScope(self, keyed) if keyed.owner else self.root
+        self._failure = failure
 
     def learn(self, entry: Message) -> None:
         # The missing numbers belong to other processes.
@@ -65,29 +70,56 @@ class _ChildScheduler(Scheduler):
         self.close(error)
 
     def close(self, error: BaseException | None = None) -> None:
+        if error and self._failure:
+            self._failure.set(error)
         with self.lock:
             super().close(error)
-            self.forking.close()
+            self.keyed.close()
 
-    def _terms(self) -> tuple[None, Pin]:
-        return None, Pin.NOTHING
+    def send_started(self) -> None:
+        """Waits for the write, because a pool may end this process as soon as the job returns."""
+        self.advance()
+        if written := self.exchange.written:
+            over = threading.Event()
+            written.on_done(over.set)
+            self.closed.on_done(over.set)
+            over.wait()
+            if not written.done:
+                raise self.root.exit()
 
     def _communicate(self, stalls: set[Stall]) -> None:
-        # The cluster keeps one list of waits for each run, which belongs to the parent.
         if self.exchange.is_waiting():
-            return self.close(FinalFailure("only the handler's own process can wait durably"))
-        super()._communicate(stalls)
+            # The cluster keeps one list of waits for each run, which belongs to the parent.
+            self.close(FinalFailure("only the handler's own process can wait durably"))
+        elif self.exchange.has_items():
+            start_io(self._send(self.exchange.take(False, None), Pin.NOTHING))
+        elif self.exchange.stall:
+            self._wake_in(self.exchange.stall[1] - time.monotonic())
+
+
+def _forking_scope(live: Invocation) -> Scope:
+    """Returns the scope whose code forks, also on a thread that it has started."""
+    context = None if current_scope.get() else starter()
+    return (context and context.get(current_scope)) or live.scope()
 
 
 def _continue_run(live: Invocation) -> None:
+    forking, error = _forking_scope(live), live.ended.error
+    is_over = forking.closed or forking.returned or (live.ended.done and not forking.owner)
+    # A process that replaces another in a pool needs the same keys.
+    keyed = forking if hasattr(threading.current_thread(), "_caxton_refills") else live.scope()
     live.journal.held = Promise()
     live.journal.held.set(None)
-    live.scheduler = scheduler = _ChildScheduler(live)
-    current_scope.set(scheduler.forking)
+    live.scheduler = scheduler = _ChildScheduler(live, keyed, forking.fork_failure)
     live.lock, live.root, live.ended = scheduler.lock, scheduler.root, scheduler.ended
     live.divergence = DivergenceGuard(scheduler, live.grant.task_id)
     live.output.continue_in_child(live.lock)
-    live.observer = live.node_timeouts = live.guarded_state = None
+    live.loop = live.observer = live.node_timeouts = live.guarded_state = None
+    worker_loop.set(None)
+    live.inside(scheduler.keyed)
+    if is_over:
+        scheduler._failure = None
+        scheduler.close(error or LeaseLost("its handler or step has ended", "LEASE_LOST"))
 
 
 @cache
@@ -95,12 +127,13 @@ def watch_forks(calling_invocation: Callable[[], Invocation | None]) -> None:
     def before() -> None:
         if live := calling_invocation():
             live.agent.share_expiry()
+            vars(_forking_scope(live)).setdefault("fork_failure", ForkFailure())
 
     def in_child() -> None:
-        if (live := calling_invocation()) and not live.ended.done and not live.scope().closed:
+        gridlock.reset()
+        if live := calling_invocation():
             _continue_run(live)
         leave_handler()
-        gridlock.reset()
 
     if hasattr(os, "register_at_fork"):
         os.register_at_fork(before=before, after_in_child=in_child)

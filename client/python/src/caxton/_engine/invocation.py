@@ -43,11 +43,8 @@ current_invocation: ContextVar[Invocation | None] = ContextVar("caxton_run", def
 
 def calling_invocation() -> Invocation | None:
     """Returns the invocation whose code is running, also in a thread that it has started."""
-    if live := current_invocation.get():
-        return live
-    live = context.get(current_invocation) if (context := starter()) else None
-    # A library's background thread can outlive the handler that happened to start it.
-    return None if live and live.root.closed else live
+    context = None if current_invocation.get() else starter()
+    return context.get(current_invocation) if context else current_invocation.get()
 
 
 def _holds_run_lock() -> bool:
@@ -187,6 +184,7 @@ class Invocation:
     async def finish(self, scope: Scope) -> None:
         """Waits for running steps and effects, because a replay might not reach them."""
         scope.returned = True
+        self._check_forks(scope)
         if not scope.activity.watched and not scope.running:
             return
         with self.lock:
@@ -329,8 +327,13 @@ class Invocation:
     def check(self, scope: Scope | None = None) -> None:
         scope = scope or self.scope()
         self.stop_if_expired()
+        self._check_forks(scope)
         if scope.closed or (self.ended.done and (scope.incomplete or not scope.owner)):
             raise scope.exit()
+
+    def _check_forks(self, scope: Scope) -> None:
+        if scope.fork_failure and (error := scope.fork_failure.get()):
+            self.fail(error, scope)
 
     def fail(self, error: BaseException, scope: Scope | None = None) -> HandlerExit:
         """Ends the attempt, whatever the handler does with the returned exception."""

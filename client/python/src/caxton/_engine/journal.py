@@ -32,13 +32,14 @@ class Agent(Protocol):
 
     agent_id: str
     client: Any
-    transport: Transport
     references: References
     # The cluster is known to be below feature level 12.
     older_cluster: bool
     # The results that are being recorded. The registration must outlast them.
     reports: set[object]
 
+    @property
+    def transport(self) -> Transport: ...
     @property
     def expires(self) -> float: ...
     def share_expiry(self) -> None: ...

@@ -6,6 +6,7 @@ from collections.abc import Awaitable, Callable, Coroutine, Sequence
 from typing import Any
 
 from caxton._engine.keys import KeySpace
+from caxton._log import log
 from caxton._protocol import Message, pb
 from caxton._runtime import Promise
 
@@ -59,6 +60,14 @@ class OutputWriter:
     def continue_in_child(self, lock: threading.RLock) -> None:
         """After a fork, the parent completes the write that is in progress."""
         self._lock, self.written, self._changed, self._sending = lock, None, False, False
+        frame = self.frame
+
+        def warn_once(data: bytes) -> bytes:
+            log.warning("text that a forked process streams can be lost. Stream it in the handler")
+            self.frame = frame
+            return frame(data)
+
+        self.frame = warn_once
 
     def has_text(self, prefix: str) -> bool:
         with self._lock:

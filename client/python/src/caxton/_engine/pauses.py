@@ -40,7 +40,8 @@ async def back_off(
 ) -> None:
     """Pauses after try `number`, or finishes the pause that an earlier invocation began."""
     key, scheduler = f"{operation.key}{RETRY}{number}", live.scheduler
-    if key not in live.history.entries and seconds <= BACKOFF_IN_WORKER_SECONDS:
+    in_worker = seconds <= BACKOFF_IN_WORKER_SECONDS or not scheduler.can_wait
+    if key not in live.history.entries and in_worker:
         return await _wait(live, operation, operation.stopped, seconds) if seconds else None
     with live.lock:
         if live.history.settled(key):

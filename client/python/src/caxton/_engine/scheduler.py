@@ -14,7 +14,7 @@ from caxton._engine.order import Stall
 from caxton._engine.scope import Operation, Scope
 from caxton._engine.suspension import Pin
 from caxton._protocol import Message, pb
-from caxton._runtime import Promise, io_loop, post, start_io
+from caxton._runtime import Promise, io_loop, is_blocking, post, start_io
 from caxton.errors import HandlerExit, LeaseLost, RetryAfter, UnreadablePayload
 
 LOCAL_KINDS = (pb.ENTRY_KIND_EFFECT, pb.ENTRY_KIND_STEP, pb.ENTRY_KIND_VALUE)
@@ -30,6 +30,9 @@ class Suspended(Exception):
 
 class Scheduler:
     """Any thread may call it. It never runs user code."""
+
+    # Whether this process may wait for outcomes that the cluster records.
+    can_wait = True
 
     def __init__(self, journal: Journal, history: History, host: suspension.Host) -> None:
         self.lock = threading.RLock()
@@ -136,6 +139,11 @@ class Scheduler:
             self.writes -= writes
             if advance:
                 self.advance()
+
+    def send_started(self) -> None:
+        """A task's writes are sent when it next waits, but a thread may never wait."""
+        if is_blocking():
+            self.advance()
 
     def notified(self) -> None:
         with self.lock:

@@ -12,6 +12,7 @@ from typing import Any, Protocol
 
 from caxton._engine.activity import Activity
 from caxton._engine.call_sites import branch_site
+from caxton._engine.fork_failure import ForkFailure
 from caxton._engine.history import History
 from caxton._engine.keys import KeySpace
 from caxton._engine.order import DeliveryQueue, Ticket
@@ -72,6 +73,7 @@ class Scope(KeySpace):
     # The first half of a surrogate pair, with which the last streamed text ended.
     half_said = ""
     ticks: Ticks | None = None
+    fork_failure: ForkFailure | None = None
     framework: Framework | None = None
 
     def __init__(

@@ -108,6 +108,8 @@ def watch_threads() -> None:
         context = None if pooled else handler_context()
         if context and (activity := context.get(current_activity)) and not activity.closed:
             thread._caxton_starter = context
+            if module == "multiprocessing.pool" and current_activity.get():
+                thread._caxton_refills = True
             has_branches.set(has_branches.get() or not activity.in_call)
             # A library may start its background thread in only one pass.
             if not (activity.in_call or thread.daemon):

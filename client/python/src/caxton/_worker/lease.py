@@ -13,6 +13,7 @@ from caxton._runtime import Promise, sleep, start_io
 from caxton.errors import CaxtonError, LeaseLost
 
 if TYPE_CHECKING:
+    from caxton._transport.transport import Transport
     from caxton.client import Client
 
 T = TypeVar("T")
@@ -26,7 +27,6 @@ class AgentLease:
 
     def __init__(self, client: Client, agent_id: str, epoch: int, seconds: float) -> None:
         self.client = client
-        self.transport = client._transport
         self.references = client._references
         self.reports: set[object] = set()
         self.older_cluster = False
@@ -39,13 +39,19 @@ class AgentLease:
         self.ended.on_done(start_io(self._renew(seconds)).cancel)
 
     @property
+    def transport(self) -> Transport:
+        """A forked child has its own."""
+        return self.client._transport
+
+    @property
     def expires(self) -> float:
         return float(self._expiry[0])
 
     def share_expiry(self) -> None:
         """Lets the processes that are forked from now on see the renewals."""
         if isinstance(self._expiry, list):
-            shared = memoryview(mmap.mmap(-1, 8)).cast("d")
+            # Two threads may fork at the same time.
+            shared = vars(self).setdefault("_shared", memoryview(mmap.mmap(-1, 8)).cast("d"))
             shared[0], self._expiry = self.expires, shared
 
     def end(self, error: CaxtonError | None = None) -> None:
@@ -82,13 +88,13 @@ class AgentLease:
         await self.await_reports()
         request = pb.DeregisterAgentRequest(agent_id=self.agent_id, epoch=self.epoch)
         try:
-            await self.client._transport.call("DeregisterAgent", request)
+            await self.transport.call("DeregisterAgent", request)
         except CaxtonError as error:
             if error.transient:
                 raise
 
     async def item(self, name: str, field: str, item: Message) -> Message:
-        send = self.client._transport.item
+        send = self.transport.item
         return await self.retry(
             lambda: send(name, field, item, agent_id=self.agent_id, epoch=self.epoch)
         )
@@ -96,7 +102,7 @@ class AgentLease:
     async def call(self, name: str, request: Message) -> Message:
         if hasattr(request, "epoch"):
             request.agent_id, request.epoch = self.agent_id, self.epoch
-        return await self.retry(lambda: self.client._transport.call(name, request))
+        return await self.retry(lambda: self.transport.call(name, request))
 
     async def retry(self, call: Callable[[], Awaitable[T]]) -> T:
         """Repeats an idempotent call after transient errors for as long as the lease lasts."""
@@ -119,7 +125,7 @@ class AgentLease:
                 lists_held_fences=True,
                 held_grants=self.held(),
             )
-            return self.client._transport.item("RenewAgents", "renewals", renewal)
+            return self.transport.item("RenewAgents", "renewals", renewal)
 
         sent = time.monotonic()
         try:

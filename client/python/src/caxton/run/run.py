@@ -20,7 +20,6 @@ from caxton._engine.scope import Operation
 from caxton._engine.thread_keys import owning_call
 from caxton._engine.unwinding import wait_for_tools
 from caxton._protocol import Message, pb
-from caxton._runtime import is_blocking
 from caxton._time import Duration, from_wall, millis, to_wall
 from caxton.charge import Charge, _messages
 from caxton.errors import FinalFailure, InvalidSignal, PayloadError, SignalTimeout
@@ -379,9 +378,7 @@ class Run(RunContext):
         return Pending(self._live, operation)
 
     def _sent(self, pending: Pending[T]) -> Pending[T]:
-        """A task's writes are sent when it next waits, but a thread may never wait."""
-        if is_blocking():
-            self._live.scheduler.advance()
+        self._live.scheduler.send_started()
         return pending
 
     async def _value(self, key: str, fresh: Callable[[], str], reacts: bool = True) -> Message:
