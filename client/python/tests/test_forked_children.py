@@ -154,8 +154,7 @@ def test_a_pool_runs_async_code_long_pauses_and_children(app, ledger):
     assert ledger.items() == list("abcd")
 
 
-@pytest.mark.parametrize("in_step", [False, True])
-def test_a_job_cannot_hide_the_end_of_the_attempt(app, ledger, in_step):
+def test_an_unknown_outcome_does_not_interrupt_the_other_jobs(app, ledger):
     @app.task(attempts=2)
     def forking(run):
         def pay(call, item):
@@ -163,11 +162,31 @@ def test_a_job_cannot_hide_the_end_of_the_attempt(app, ledger, in_step):
                 raise TimeoutError
             return ledger.pay(call, item)
 
+        return [in_pool(lambda item: run.effect(item, pay, item)), run.attempt]
+
+    with app.worker():
+        assert forking.submit_sync().result_sync(60) == [list("abcd"), 1]
+    assert ledger.items() == list("abcd")
+
+
+@pytest.mark.parametrize("way", ["no step", "a step's pool", "the handler's pool in a step"])
+def test_a_job_cannot_hide_the_end_of_the_attempt(app, ledger, way):
+    passes = []
+
+    @app.task(attempts=1)
+    def forking(run):
         def job(item):
             with contextlib.suppress(Exception):
-                return run.effect(item, pay, item)
+                if item == "a" and len(passes) == 1:
+                    run._live.stop("the worker is stopping")
+                return run.effect(item, ledger.pay, item)
 
-        return run.step("pool", in_pool, job) if in_step else in_pool(job)
+        passes.append(run.attempt)
+        if way != "the handler's pool in a step":
+            return in_pool(job) if way == "no step" else run.step("pool", in_pool, job)
+        jobs.append(job)
+        with multiprocessing.get_context("fork").Pool(2) as pool:
+            return run.step("pool", lambda: pool.map_async(run_job, "abcd", 1).get(20))
 
     with app.worker():
         assert forking.submit_sync().result_sync(60) == list("abcd")

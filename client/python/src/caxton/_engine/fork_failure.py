@@ -4,7 +4,7 @@ import mmap
 import struct
 
 from caxton._log import describe
-from caxton.errors import FinalFailure, RetryAfter
+from caxton.errors import FinalFailure, LeaseLost, RetryAfter
 
 # The delay, whether the attempt counts, whether the failure is final, and the text.
 _RECORD = struct.Struct("d??1024s")
@@ -17,6 +17,8 @@ class ForkFailure:
         self._memory = mmap.mmap(-1, 1 + _RECORD.size)
 
     def set(self, error: BaseException) -> None:
+        if isinstance(error, LeaseLost):
+            error = RetryAfter(0, str(error), charged=False)
         if not self._memory[0]:
             delay, charged = (
                 (error.delay, error.charged) if isinstance(error, RetryAfter) else (-1, True)

@@ -110,7 +110,8 @@ def _continue_run(live: Invocation) -> None:
     keyed = forking if hasattr(threading.current_thread(), "_caxton_refills") else live.scope()
     live.journal.held = Promise()
     live.journal.held.set(None)
-    live.scheduler = scheduler = _ChildScheduler(live, keyed, forking.fork_failure)
+    failure = None if is_over else forking.fork_failure
+    live.scheduler = scheduler = _ChildScheduler(live, keyed, failure)
     live.lock, live.root, live.ended = scheduler.lock, scheduler.root, scheduler.ended
     live.divergence = DivergenceGuard(scheduler, live.grant.task_id)
     live.output.continue_in_child(live.lock)
@@ -118,7 +119,6 @@ def _continue_run(live: Invocation) -> None:
     worker_loop.set(None)
     live.inside(scheduler.keyed)
     if is_over:
-        scheduler._failure = None
         scheduler.close(error or LeaseLost("its handler or step has ended", "LEASE_LOST"))
 
 

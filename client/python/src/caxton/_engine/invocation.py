@@ -332,8 +332,13 @@ class Invocation:
             raise scope.exit()
 
     def _check_forks(self, scope: Scope) -> None:
-        if scope.fork_failure and (error := scope.fork_failure.get()):
-            self.fail(error, scope)
+        """A step may use an outer scope's pool. An effect's result is always worth keeping."""
+        forking = scope
+        while not (error := forking.fork_failure and forking.fork_failure.get()):
+            if not forking.owner or forking.owner.kind != pb.ENTRY_KIND_STEP:
+                return
+            forking = forking.owner.scope
+        self.fail(error, scope)
 
     def fail(self, error: BaseException, scope: Scope | None = None) -> HandlerExit:
         """Ends the attempt, whatever the handler does with the returned exception."""

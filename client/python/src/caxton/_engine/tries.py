@@ -67,7 +67,8 @@ class Tries:
         if isinstance(error, UnreadablePayload):
             # The code may have paid for a call, so the attempts must limit its repeats.
             error = RetryAfter(error.delay, str(error))
-        if live.root.running == {operation} and not self._attempts:
+        # A forked process cannot see the calls of the others.
+        if live.root.running == {operation} and not self._attempts and live.scheduler.can_wait:
             raise error
         delay = min(_PAUSE_SECONDS_MAX, 0.2 * 2 ** min(self._attempts, 30))
         if not isinstance(error, RetryAfter) or error.charged:

@@ -45,7 +45,7 @@ class AgentLease:
 
     @property
     def expires(self) -> float:
-        return float(self._expiry[0])
+        return 0 if self.ended.done else float(self._expiry[0])
 
     def share_expiry(self) -> None:
         """Lets the processes that are forked from now on see the renewals."""
