@@ -193,6 +193,43 @@ def test_a_job_cannot_hide_the_end_of_the_attempt(app, ledger, way):
     assert ledger.items() == list("abcd")
 
 
+def test_a_pool_outlasts_a_wait(app, ledger):
+    passes = []
+
+    @app.task(attempts=1)
+    def forking(run):
+        passes.append(run.attempt)
+        jobs.append(lambda item: run.step(item, ledger.pay, None, item))
+        with multiprocessing.get_context("fork").Pool(2) as pool:
+            first = pool.map(run_job, "ab")
+            run.sleep("pause", 0.5)
+            return first + pool.map(run_job, "cd")
+
+    with app.worker():
+        assert forking.submit_sync().result_sync(60) == list("abcd")
+    assert (ledger.items(), len(passes)) == (list("abcd"), 1)
+
+
+def test_the_pool_of_an_earlier_run_calls_nothing(app, ledger):
+    pools = []
+
+    @app.task(attempts=1)
+    def forking(run, item):
+        if not pools:
+            jobs.append(lambda item: run.step(item, ledger.pay, None, item))
+            pools.append(multiprocessing.get_context("fork").Pool(1))
+        return pools[0].apply(run_job, item)
+
+    try:
+        with app.worker():
+            assert forking.call_sync("a") == "a"
+            with pytest.raises(RunFailed, match="Create a pool for each run"):
+                forking.call_sync("b")
+    finally:
+        pools[0].terminate()
+    assert ledger.items() == ["a"]
+
+
 def test_the_replacements_of_a_pool_use_the_same_keys(app, ledger):
     orders = ["dcba", "abcd"]
 

@@ -23,7 +23,8 @@ class ForkFailure:
             delay, charged = (
                 (error.delay, error.charged) if isinstance(error, RetryAfter) else (-1, True)
             )
-            final, text = isinstance(error, FinalFailure), describe(error, "in a forked process: ")
+            final = isinstance(error, FinalFailure)
+            text = "in a forked process: " + describe(error).removeprefix("FinalFailure: ")
             _RECORD.pack_into(self._memory, 1, delay, charged, final, text.encode())
             self._memory[0] = 1
 

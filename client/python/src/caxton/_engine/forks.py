@@ -23,16 +23,24 @@ from caxton._engine.suspension import Host, Pin
 from caxton._engine.thread_hooks import leave_handler, starter
 from caxton._protocol import Message
 from caxton._runtime import Promise, start_io, worker_loop
-from caxton.errors import FinalFailure, LeaseLost
+from caxton.errors import FinalFailure, HandlerExit, LeaseLost
 
 if TYPE_CHECKING:
     from caxton._engine.invocation import Invocation
+
+_ENDED = "the handler or step that forked it has ended. Create a pool for each run"
+_WAITED = "only the handler's own process can wait durably. Move the wait out of the job"
 
 
 class _ArrivalQueue(DeliveryQueue[Operation]):
     """A pool distributes its jobs differently in each pass, so no order is recorded or replayed."""
 
+    def __init__(self, prefix: str, check: Callable[[Scope], None]) -> None:
+        super().__init__(History(""), prefix)
+        self._check = check
+
     def add(self, ticket: Operation, expected: bool) -> None:
+        self._check(ticket.scope)
         super().add(ticket, False)
 
     def settle(self, ticket: Operation, number: int) -> None:
@@ -41,10 +49,10 @@ class _ArrivalQueue(DeliveryQueue[Operation]):
 
 
 class _ChildScope(Scope):
-    def __init__(self, scheduler: Scheduler, inherited: Scope) -> None:
+    def __init__(self, scheduler: _ChildScheduler, inherited: Scope) -> None:
         super().__init__(inherited.history, scheduler.advance, inherited.owner)
         self.keys, self.said, self._ended = inherited.keys, inherited.said, scheduler.ended
-        self.queue = _ArrivalQueue(History(""), self.prefix)
+        self.queue = _ArrivalQueue(self.prefix, scheduler.check_parent)
         inherited.closed = True
 
     def exit(self) -> RuntimeError:  # type: ignore[override]
@@ -65,6 +73,15 @@ class _ChildScheduler(Scheduler):
         # The missing numbers belong to other processes.
         self._history.complete_through(entry.outcome)
         super().learn(entry)
+
+    def check_parent(self, scope: Scope) -> None:
+        if self._journal.has_parent_ended():
+            raise self.exit(LeaseLost(_ENDED, "LEASE_LOST"), scope)
+
+    def exit(self, error: BaseException, scope: Scope) -> HandlerExit:
+        if not scope.closed:
+            self.close(error)
+        return scope.exit()
 
     def fail(self, error: BaseException) -> None:
         self.close(error)
@@ -90,7 +107,7 @@ class _ChildScheduler(Scheduler):
     def _communicate(self, stalls: set[Stall]) -> None:
         if self.exchange.is_waiting():
             # The cluster keeps one list of waits for each run, which belongs to the parent.
-            self.close(FinalFailure("only the handler's own process can wait durably"))
+            self.close(FinalFailure(_WAITED))
         elif self.exchange.has_items():
             start_io(self._send(self.exchange.take(False, None), Pin.NOTHING))
         elif self.exchange.stall:
@@ -119,7 +136,7 @@ def _continue_run(live: Invocation) -> None:
     worker_loop.set(None)
     live.inside(scheduler.keyed)
     if is_over:
-        scheduler.close(error or LeaseLost("its handler or step has ended", "LEASE_LOST"))
+        scheduler.close(error or LeaseLost(_ENDED, "LEASE_LOST"))
 
 
 @cache
@@ -127,6 +144,7 @@ def watch_forks(calling_invocation: Callable[[], Invocation | None]) -> None:
     def before() -> None:
         if live := calling_invocation():
             live.agent.share_expiry()
+            live.journal.share()
             vars(_forking_scope(live)).setdefault("fork_failure", ForkFailure())
 
     def in_child() -> None:

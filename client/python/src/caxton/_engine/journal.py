@@ -1,5 +1,6 @@
 """Reads and writes a run's entries under the grant that its invocation currently has."""
 
+import mmap
 import os
 import random
 import time
@@ -50,6 +51,9 @@ class Agent(Protocol):
 
 
 class Journal:
+    # For forked processes: the fence of the current grant, and whether the invocation has ended.
+    _shared: Any = None
+
     def __init__(self, agent: Agent, subject: Message, history: History) -> None:
         self.agent = agent
         self.subject = subject
@@ -62,8 +66,28 @@ class Journal:
         self._history = history
         self._token = new_token()
 
+    def share(self) -> None:
+        """Lets the processes that are forked from now on follow the invocation's grants."""
+        shared = memoryview(mmap.mmap(-1, 16)).cast("Q")
+        shared[0] = self.subject.fence
+        vars(self).setdefault("_shared", shared)
+
+    def adopt(self, fence: int) -> None:
+        self.subject.fence = fence
+        if self._shared:
+            self._shared[0] = fence
+
+    def end_for_forks(self) -> None:
+        if self._shared:
+            self._shared[1] = 1
+
+    def has_parent_ended(self) -> bool:
+        return bool(self._shared[1])
+
     def addressed(self, item: Message) -> Message:
         item.MergeFrom(self.subject)
+        if self._shared:
+            item.fence = max(item.fence, self._shared[0])
         item.token = item.token or self._token
         return item
 

@@ -115,6 +115,8 @@ class Scheduler:
             if error:
                 self.ended.fail(error)
             self.root.close()
+            if self.can_wait:
+                self._journal.end_for_forks()
             if not self._journal.held.done:
                 self._journal.held.fail(LeaseLost("the run is suspended", "LEASE_LOST"))
             self.operations.clear()

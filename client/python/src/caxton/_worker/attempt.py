@@ -266,7 +266,7 @@ class Attempt(Host):
     def _adopt(self, grant: Message) -> None:
         live = self._live
         self.grant.MergeFrom(grant)
-        live.journal.subject.fence = grant.fence
+        live.journal.adopt(grant.fence)
         self._held = HeldGrant(self._lease, self.grant)
         self._paused, self._woken, self._evicted = Promise(), Promise(), Promise()
         self.is_parked = self._wanted = False
