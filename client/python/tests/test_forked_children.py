@@ -223,7 +223,7 @@ def test_the_pool_of_an_earlier_run_calls_nothing(app, ledger):
     try:
         with app.worker():
             assert forking.call_sync("a") == "a"
-            with pytest.raises(RunFailed, match="Create a pool for each run"):
+            with pytest.raises(RunFailed, match="If runs share this pool"):
                 forking.call_sync("b")
     finally:
         pools[0].terminate()

@@ -28,7 +28,7 @@ from caxton.errors import FinalFailure, HandlerExit, LeaseLost
 if TYPE_CHECKING:
     from caxton._engine.invocation import Invocation
 
-_ENDED = "the handler or step that forked it has ended. Create a pool for each run"
+_ENDED = "the handler or step that forked it has ended. If runs share this pool, give each its own"
 _WAITED = "only the handler's own process can wait durably. Move the wait out of the job"
 
 
