@@ -88,8 +88,9 @@ class ScrubTest {
 
     assertThat(verify().output()).contains("does not match its checksum");
 
+    // If a peer first tried to copy a corrupt snapshot, its node keeps that for two more minutes.
     await()
-        .atMost(TWO_PASSES)
+        .atMost(TWO_PASSES.plusMinutes(3))
         .pollInterval(Duration.ofSeconds(2))
         .until(() -> verify().exitCode() == 0);
     assertIntact();
