@@ -410,7 +410,7 @@ async def test_no_call_begins_if_the_lease_ends_after_its_intent(app, monkeypatc
     async def after_a_freeze(tries, live, *args):
         monkeypatch.setattr(Tries, "once", once)
         with monkeypatch.context() as patch:
-            patch.setattr(live.agent, "expires", 0)
+            patch.setattr(live.agent, "_expiry", [0])
             return await once(tries, live, *args)
 
     @app.task(backoff=0)
@@ -428,7 +428,7 @@ async def test_no_coroutine_begins_if_the_lease_ends_after_its_creation(app, mon
 
     async def spy(tries, live, *args):
         with monkeypatch.context() as patch:
-            freezes.append(lambda: patch.setattr(live.agent, "expires", 0))
+            freezes.append(lambda: patch.setattr(live.agent, "_expiry", [0]))
             return await once(tries, live, *args)
 
     async def send(call):

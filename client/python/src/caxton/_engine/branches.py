@@ -41,6 +41,8 @@ class Wait:
         self.key, self.branch, self.rounds = key, branch, rounds
         self.observer = branch
         self.number, self.begun = next(_numbers), time.monotonic()
+        # How long its task took to begin it. A timeout of that task was already running.
+        self.lead = self.begun - branch.note_wait(self.begun)
         self.changed: Promise[None] = Promise()
         self._lock = threading.Lock()
 
@@ -68,6 +70,7 @@ class Branch:
         self.task: weakref.ref[asyncio.Task[Any]] | None = None
         # It or a descendant has made a call that the next execution of its node makes too.
         self.has_called = False
+        self._has_waited = False
         # That of its place, if it is an asyncio task.
         self.path: tuple[tuple[str, int], ...] = ()
         # What it and its descendants wait for, each with the branch that waits.
@@ -82,6 +85,14 @@ class Branch:
         while branch:
             yield branch
             branch = branch.parent
+
+    def note_wait(self, now: float) -> float:
+        """Returns the start of the outermost task in which this is the first wait, or `now`."""
+        for branch in self.lineage():
+            if branch._has_waited or not branch.parent:
+                break
+            branch._has_waited, now = True, branch.begun
+        return now
 
     def has_ended(self) -> bool:
         return bool(self.task) and (not (task := self.task and self.task()) or task.done())

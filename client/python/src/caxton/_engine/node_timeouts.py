@@ -29,6 +29,11 @@ _AGAIN = (
     "run %s holds back '%s' until its timeout has expired again, because '%s' followed that. "
     "To try a slow call again, use its timeout option, or fork the run from '%s' or earlier"
 )
+_EARLY = (
+    "the node would begin '{}' without the recorded '{}', which followed a timeout of '{}'. This "
+    "time, the result came first. Resume the run. If it fails again, use the operation's timeout "
+    "option, or move the node's other I/O into a step"
+)
 _REPLACED = (
     "the node would begin '{}' without the recorded '{}', which followed a timeout of '{}' that "
     "no longer expires. Restore that timeout, and resume the run"
@@ -47,6 +52,8 @@ class NodeTimeouts:
         self._preceded: dict[str, Any] = {}
         # For each one that was observed after a timeout, how long to wait for that timeout.
         self._delays: dict[str, float] = {}
+        # For each of those, the record of the first call after the timeout.
+        self._followed: dict[str, Any] = {}
         self._count, self._warned = 0, False
         while entry := self._history.entries.get(f"{_PREFIX}{self._count}"):
             self._learn(json.loads(entry.result))
@@ -55,6 +62,7 @@ class NodeTimeouts:
         record["key"] = f"{_PREFIX}{self._count}"
         self._count += 1
         self._delays |= record["delays"]
+        self._followed |= dict.fromkeys(record.get("observed", ()), record)
         self._preceded |= dict.fromkeys(record["expiries"], record)
 
     def began(self, operation: Operation) -> None:
@@ -74,6 +82,9 @@ class NodeTimeouts:
         for wait in self._missed.get(call.branch.root(), ()):
             if (record := self._missing(wait)) and record["timed"]:
                 raise FinalFailure(_REPLACED.format(call.key, record["call"], wait.key))
+            record = None if wait.expiries else self._followed.get(wait.key)
+            if record and not self._has_begun(record, wait):
+                raise FinalFailure(_EARLY.format(call.key, record["call"], wait.key))
         if late := {w for w in late if self.waits[w.key] is w and w.rounds >= call.rounds}:
             self._record(call, sorted(late, key=lambda wait: wait.key))
 
@@ -96,6 +107,11 @@ class NodeTimeouts:
                 for w in late
                 if w.observed <= call.begun
             },
+            "observed": {
+                w.key: (w.expiries, round(w.lead, 3))
+                for w in late
+                if w.timed and w.observed <= call.begun
+            },
         }
         key = f"{_PREFIX}{self._count}"
         record_unordered(self._scheduler.exchange, key, json.dumps(record).encode())
@@ -106,9 +122,12 @@ class NodeTimeouts:
         record = self._preceded.get(wait.key)
         if not record or wait.expiries >= record["expiries"][wait.key]:
             return None
-        call = self.waits.get(record["call"])
-        has_begun = call and call.branch.root() is wait.branch.root() and call.rounds >= wait.rounds
-        return None if has_begun else record
+        return None if self._has_begun(record, wait) else record
+
+    def _has_begun(self, record: Any, wait: Wait) -> bool:
+        if not (call := self.waits.get(record["call"])):
+            return False
+        return call.branch.root() is wait.branch.root() and call.rounds >= wait.rounds
 
     @contextlib.contextmanager
     def unit(self, key: str, rounds: int, streams: bool) -> Iterator[Branch | None]:
@@ -137,13 +156,16 @@ class NodeTimeouts:
         """Returns when the code may observe this outcome."""
         if not (wait := self.waits.get(key)) or wait.released:
             return
-        end = wait.begun + self._delays.get(key, 0)
+        followed = self._followed.get(key)
+        expiries, lead = followed["observed"][key] if followed else (1, 0)
+        # If the task has got here sooner than before, its timeout is that much further away.
+        end = wait.begun + self._delays.get(key, 0) + max(0, lead - wait.lead)
         if record := self._missing(wait):
             if not self._warned:
                 log.warning(_AGAIN, self._history.run_id, key, record["call"], record["key"])
             self._warned = True
             end = wait.begun + 2 * record["seconds"] + _GRACE_SECONDS
-        elif wait.expiries or key in self._preceded:
+        elif wait.expiries >= expiries or key in self._preceded:
             end = 0
         endings = self._scheduler.ended, self._scheduler.closed
         while (left := end - time.monotonic()) > 0 and not any(each.done for each in endings):
@@ -151,10 +173,10 @@ class NodeTimeouts:
                 changed, missing = wait.changed, self._missing(wait)
                 if missing:
                     self._held[missing["call"]].add(wait)
-            if not missing and (record or wait.expiries):
+            if not missing and (record or wait.expiries >= expiries):
                 await sleep(min(left, _REACTION_SECONDS))
                 break
             await changed.wait_or(*endings, seconds=left)
-        if self._missing(wait):
+        if self._missing(wait) or (followed and not wait.expiries and not wait.retries):
             self._missed[wait.branch.root()].append(wait)
         wait.released = True
