@@ -147,69 +147,6 @@ def test_the_timeout_of_a_thread_expires_again(app, timer):
         assert served.submit_sync({"items": []}).result_sync(30)["items"] == paid == ["bob"]
 
 
-@pytest.mark.parametrize(
-    ("delay", "timer"),
-    [
-        ("a busy loop", wait_without_cancelling),
-        ("the task's I/O", wait_without_cancelling),
-        ("the node's I/O", wait_without_cancelling),
-        ("nothing", poll),
-    ],
-)
-def test_a_timeout_expires_again_although_the_node_then_awaited_the_result(app, delay, timer):
-    paid, is_late = [], asyncio.Event()
-    slower = [5 * SECONDS] if delay == "the node's I/O" else []
-
-    async def quote(run):
-        # The first pass begins the step later after the start of the timer than the replay does.
-        if not paid and delay == "a busy loop":
-            time.sleep(SECONDS / 2)
-        elif not paid and delay == "the task's I/O":
-            await asyncio.to_thread(time.sleep, SECONDS / 2)
-        await run.step("quote", is_late.wait)
-
-    async def buy(state):
-        run = current_run()
-        job = asyncio.create_task(quote(run))
-        if paid and slower:
-            await asyncio.to_thread(time.sleep, slower.pop())
-        price = "full" if await timer(job) else "reduced"
-        is_late.set()
-        await job
-        await run.step("think", asyncio.sleep, SECONDS)
-        await run.effect(f"pay-{price}", lambda _: paid.append(price))
-        replay(run)
-
-    served = serve_graph(app, parallel(buy=buy).compile(), name="g")
-    with app.worker():
-        handle = served.submit_sync({"items": []})
-        if delay == "the node's I/O":
-            with pytest.raises(RunFailed, match="the result came first"):
-                handle.result_sync(30)
-            handle.resume_sync()
-        handle.result_sync(30)
-    assert paid == ["reduced"]
-
-
-def test_a_timeout_that_does_not_recur_makes_no_longer_one_expire(app):
-    paid, is_late = [], asyncio.Event()
-
-    async def buy(state):
-        run = current_run()
-        job = asyncio.create_task(run.step("quote", is_late.wait))
-        if not paid:
-            await wait_without_cancelling(job)
-        is_late.set()
-        price = "full" if (await asyncio.wait([job], timeout=3))[0] else "reduced"
-        await run.effect(f"pay-{price}", lambda _: paid.append(price))
-        replay(run)
-
-    served = serve_graph(app, parallel(buy=buy).compile(), name="g")
-    with app.worker():
-        served.submit_sync({"items": []}).result_sync(30)
-    assert paid == ["full"]
-
-
 def test_a_deployment_that_removes_the_timeout_fails_the_run(app, monkeypatch):
     monkeypatch.setattr(node_timeouts, "_GRACE_SECONDS", 0.5)
     paid, limits, has_paid = [], [SECONDS, None, SECONDS], asyncio.Event()

@@ -22,10 +22,12 @@ class Wait:
 
     # How many timeouts and cancellations have preceded its outcome.
     expiries = 0
-    # When the first of them came, and when the outcome was observed.
+    # When the last of them came, and when the outcome was observed.
     expired = observed = math.inf
-    # One of them was a timeout.
-    timed = False
+    # Where the code waited in those that were timeouts.
+    sites: frozenset[str] = frozenset()
+    # How many tasks lie between it and the outermost branch that has timed out.
+    depth = 0
     # Its branch can run other code meanwhile, as the reader of a subgraph's stream does.
     streams = False
     # It is an effect or a child, or a task or subgraph that may contain one.
@@ -41,10 +43,13 @@ class Wait:
         self.key, self.branch, self.rounds = key, branch, rounds
         self.observer = branch
         self.number, self.begun = next(_numbers), time.monotonic()
-        # How long its task took to begin it. A timeout of that task was already running.
-        self.lead = self.begun - branch.note_wait(self.begun)
         self.changed: Promise[None] = Promise()
         self._lock = threading.Lock()
+
+    def start(self, depth: int) -> float:
+        """Returns the start of the task this far above it, which a timeout may count from."""
+        tasks = itertools.islice(self.branch.lineage(), depth)
+        return min((each.begun for each in tasks), default=self.begun)
 
     def follows(self, other: Wait, shared: bool) -> bool:
         """Whether it can be a reaction to that outcome. A `shared` one is known to all branches."""
@@ -70,7 +75,8 @@ class Branch:
         self.task: weakref.ref[asyncio.Task[Any]] | None = None
         # It or a descendant has made a call that the next execution of its node makes too.
         self.has_called = False
-        self._has_waited = False
+        # The key of the task or subgraph whose node it is.
+        self.unit = ""
         # That of its place, if it is an asyncio task.
         self.path: tuple[tuple[str, int], ...] = ()
         # What it and its descendants wait for, each with the branch that waits.
@@ -86,13 +92,8 @@ class Branch:
             yield branch
             branch = branch.parent
 
-    def note_wait(self, now: float) -> float:
-        """Returns the start of the outermost task in which this is the first wait, or `now`."""
-        for branch in self.lineage():
-            if branch._has_waited or not branch.parent:
-                break
-            branch._has_waited, now = True, branch.begun
-        return now
+    def units(self) -> set[str]:
+        return {each.unit for each in self.lineage() if each.unit}
 
     def has_ended(self) -> bool:
         return bool(self.task) and (not (task := self.task and self.task()) or task.done())
@@ -117,14 +118,16 @@ class Branch:
     def add_deadline(self, is_over: Callable[[], bool]) -> None:
         self._deadlines = [*(each for each in self._deadlines if not each()), is_over]
 
-    def expire(self, awaited: Branch | None = None) -> None:
+    def expire(self, site: str, awaited: Branch | None = None) -> None:
         """Notes that its wait for this descendant, or for any, has timed out."""
         for wait, waiter in list((awaited or self)._waits):
             inner = itertools.takewhile(lambda each: each is not self, waiter.lineage())
             # Holding up a wait that has its own deadline could make that one expire.
             has_deadline = any(not is_over() for each in inner for is_over in each._deadlines)
             if not has_deadline and not (wait.streams and waiter is self):
-                wait.timed = True
+                wait.sites |= {site}
+                if self in (lineage := list(wait.branch.lineage())):
+                    wait.depth = max(wait.depth, lineage.index(self))
                 _give_up(wait, self)
 
     def take_late(self, before: int) -> set[Wait]:
@@ -143,5 +146,5 @@ def _give_up(wait: Wait, *branches: Branch) -> None:
     for branch in branches:
         branch._late.setdefault(wait, next(_numbers))
     wait.expiries += 1
-    wait.expired = min(wait.expired, time.monotonic())
+    wait.expired = min(wait.observed, time.monotonic())
     wait.notify()

@@ -14,7 +14,7 @@ from functools import partial
 from typing import Any, Protocol
 
 from caxton._engine.call_sites import branch_site, call_site
-from caxton._engine.places import Detour, Expiry, Place, fork, place
+from caxton._engine.places import Detour, Expiry, Place, fork, place, waiting_site
 from caxton._engine.task_order import NodeTask, NumberedTask, order_sets
 from caxton._engine.wake_order import ConditionWait, Threads
 from caxton._runtime import Promise
@@ -98,7 +98,7 @@ def _start_timer(loop: Any, plain: Any, /, *args: Any, **options: Any) -> Any:
     branch = place.get().branch if limits else None
     if branch and races:
         branch = branch.parent
-    over = False
+    site, over = waiting_site() if branch and not races else "", False
 
     def resume() -> None:
         nonlocal over
@@ -117,7 +117,7 @@ def _start_timer(loop: Any, plain: Any, /, *args: Any, **options: Any) -> Any:
         if activity.watched:
             activity.stir(loop, None)
         if branch:
-            branch.expire()
+            branch.expire(site)
         if detours:
             detours.end(detour)
         else:

@@ -9,7 +9,7 @@ import json
 import time
 from collections import defaultdict
 from collections.abc import Iterator
-from typing import Any
+from typing import Any, NamedTuple
 
 from caxton._engine.branches import Branch, Wait
 from caxton._engine.divergence import ACTING_KINDS
@@ -18,7 +18,7 @@ from caxton._engine.places import current_branch
 from caxton._engine.scheduler import Scheduler
 from caxton._engine.scope import Operation
 from caxton._log import log
-from caxton._runtime import sleep
+from caxton._runtime import Promise, sleep
 from caxton.errors import FinalFailure
 
 _PREFIX = "caxton-late-"
@@ -31,13 +31,31 @@ _AGAIN = (
 )
 _EARLY = (
     "the node would begin '{}' without the recorded '{}', which followed a timeout of '{}'. This "
-    "time, the result came first. Resume the run. If it fails again, use the operation's timeout "
-    "option, or move the node's other I/O into a step"
+    "time, other timeouts expired or the result came first. Resume the run. If it fails again, "
+    "change the node's timeouts so that it takes the recorded branch, or guard a new call with "
+    "run.version"
 )
 _REPLACED = (
     "the node would begin '{}' without the recorded '{}', which followed a timeout of '{}' that "
     "no longer expires. Restore that timeout, and resume the run"
 )
+
+
+class _Overdue(NamedTuple):
+    """The timeouts that an outcome followed, if the node has read it before its next call."""
+
+    expiries: int
+    sites: list[str]
+    # The seconds from `Wait.start(depth)` to the operation's beginning and to the last timeout.
+    depth: int
+    begun: float
+    expired: float
+
+    @staticmethod
+    def of(wait: Wait) -> "_Overdue":
+        start = wait.start(wait.depth)
+        begun, expired = round(wait.begun - start, 3), round(wait.expired - start, 3)
+        return _Overdue(wait.expiries, sorted(wait.sites), wait.depth, begun, expired)
 
 
 class NodeTimeouts:
@@ -46,14 +64,14 @@ class NodeTimeouts:
         self.waits: dict[str, Wait] = {}
         # The waits that are held back, by the call that releases them.
         self._held: dict[str, set[Wait]] = defaultdict(set)
-        # Those that were held back in vain, by the outermost node.
+        # Those whose timeouts may not have recurred, by the outermost node.
         self._missed: dict[Branch, list[Wait]] = defaultdict(list)
         # For each wait, the record of the last call that began before its outcome.
         self._preceded: dict[str, Any] = {}
         # For each one that was observed after a timeout, how long to wait for that timeout.
         self._delays: dict[str, float] = {}
-        # For each of those, the record of the first call after the timeout.
-        self._followed: dict[str, Any] = {}
+        # For each of those, its timeouts and the record of the next call.
+        self._overdue: dict[str, tuple[_Overdue, Any]] = {}
         self._count, self._warned = 0, False
         while entry := self._history.entries.get(f"{_PREFIX}{self._count}"):
             self._learn(json.loads(entry.result))
@@ -62,7 +80,8 @@ class NodeTimeouts:
         record["key"] = f"{_PREFIX}{self._count}"
         self._count += 1
         self._delays |= record["delays"]
-        self._followed |= dict.fromkeys(record.get("observed", ()), record)
+        for key, fields in record.get("overdue", {}).items():
+            self._overdue[key] = _Overdue(*fields), record
         self._preceded |= dict.fromkeys(record["expiries"], record)
 
     def began(self, operation: Operation) -> None:
@@ -79,11 +98,11 @@ class NodeTimeouts:
         late = call.branch.take_late(call.number)
         if operation.key in self._history.entries:
             return
-        for wait in self._missed.get(call.branch.root(), ()):
+        for wait in (missed := self._missed.get(call.branch.root(), [])):
             if (record := self._missing(wait)) and record["timed"]:
                 raise FinalFailure(_REPLACED.format(call.key, record["call"], wait.key))
-            record = None if wait.expiries else self._followed.get(wait.key)
-            if record and not self._has_begun(record, wait):
+        for wait in (*missed, *late):
+            if record := self._bypassed(wait):
                 raise FinalFailure(_EARLY.format(call.key, record["call"], wait.key))
         if late := {w for w in late if self.waits[w.key] is w and w.rounds >= call.rounds}:
             self._record(call, sorted(late, key=lambda wait: wait.key))
@@ -99,7 +118,7 @@ class NodeTimeouts:
             "call": call.key,
             "seconds": round(call.begun - call.branch.root().begun, 3),
             # A cancellation that followed a failure does not recur once a resume has retried that.
-            "timed": any(wait.timed for wait in late) or not self._history.failures,
+            "timed": any(wait.sites for wait in late) or not self._history.failures,
             "expiries": {w.key: w.expiries for w in late if w.observed > call.begun},
             # The delay is never longer than the real one, which has met any other deadline.
             "delays": {
@@ -107,11 +126,10 @@ class NodeTimeouts:
                 for w in late
                 if w.observed <= call.begun
             },
-            "observed": {
-                w.key: (w.expiries, round(w.lead, 3))
-                for w in late
-                if w.timed and w.observed <= call.begun
+            "overdue": {
+                w.key: _Overdue.of(w) for w in late if w.sites and w.observed <= call.begun
             },
+            "units": sorted(call.branch.units()),
         }
         key = f"{_PREFIX}{self._count}"
         record_unordered(self._scheduler.exchange, key, json.dumps(record).encode())
@@ -122,10 +140,21 @@ class NodeTimeouts:
         record = self._preceded.get(wait.key)
         if not record or wait.expiries >= record["expiries"][wait.key]:
             return None
-        return None if self._has_begun(record, wait) else record
+        return None if self._has_begun(record["call"], wait) else record
 
-    def _has_begun(self, record: Any, wait: Wait) -> bool:
-        if not (call := self.waits.get(record["call"])):
+    def _bypassed(self, wait: Wait) -> Any:
+        """Like `_missing`, for an outcome that the node had read before that call."""
+        if wait.retries or wait.key not in self._overdue:
+            return None
+        overdue, record = self._overdue[wait.key]
+        if wait.expiries >= overdue.expiries and wait.sites <= set(overdue.sites):
+            return None
+        # A finished task or subgraph does not begin its calls again.
+        keys = {record["call"], *record["units"]} - wait.branch.units()
+        return None if any(self._has_begun(key, wait) for key in keys) else record
+
+    def _has_begun(self, key: str, wait: Wait) -> bool:
+        if not (call := self.waits.get(key)):
             return False
         return call.branch.root() is wait.branch.root() and call.rounds >= wait.rounds
 
@@ -156,27 +185,53 @@ class NodeTimeouts:
         """Returns when the code may observe this outcome."""
         if not (wait := self.waits.get(key)) or wait.released:
             return
-        followed = self._followed.get(key)
-        expiries, lead = followed["observed"][key] if followed else (1, 0)
-        # If the task has got here sooner than before, its timeout is that much further away.
-        end = wait.begun + self._delays.get(key, 0) + max(0, lead - wait.lead)
         if record := self._missing(wait):
-            if not self._warned:
-                log.warning(_AGAIN, self._history.run_id, key, record["call"], record["key"])
-            self._warned = True
-            end = wait.begun + 2 * record["seconds"] + _GRACE_SECONDS
-        elif wait.expiries >= expiries or key in self._preceded:
-            end = 0
-        endings = self._scheduler.ended, self._scheduler.closed
-        while (left := end - time.monotonic()) > 0 and not any(each.done for each in endings):
+            await self._hold_for_call(wait, record)
+        if key in self._overdue:
+            await self._hold_overdue(wait, self._overdue[key][0])
+        elif key in self._delays and key not in self._preceded and not wait.expiries:
+            # Only a cancellation preceded it.
+            await self._hold_overdue(wait, _Overdue(1, [], 0, 0, 0))
+        if self._missing(wait) or self._bypassed(wait):
+            self._missed[wait.branch.root()].append(wait)
+        wait.released = True
+
+    async def _hold_for_call(self, wait: Wait, record: Any) -> None:
+        if not self._warned:
+            log.warning(_AGAIN, self._history.run_id, wait.key, record["call"], record["key"])
+        self._warned = True
+        end = wait.begun + 2 * record["seconds"] + _GRACE_SECONDS
+        while True:
             with self._scheduler.lock:
                 changed, missing = wait.changed, self._missing(wait)
                 if missing:
                     self._held[missing["call"]].add(wait)
-            if not missing and (record or wait.expiries >= expiries):
-                await sleep(min(left, _REACTION_SECONDS))
-                break
-            await changed.wait_or(*endings, seconds=left)
-        if self._missing(wait) or (followed and not wait.expiries and not wait.retries):
-            self._missed[wait.branch.root()].append(wait)
-        wait.released = True
+            if not missing:
+                return await sleep(_REACTION_SECONDS)
+            if not await self._pause(changed, end):
+                return None
+
+    async def _hold_overdue(self, wait: Wait, overdue: _Overdue) -> None:
+        if wait.expiries >= overdue.expiries:
+            return None
+        # If the task has got here sooner than before, its timeout is that much further away.
+        begun = max(wait.begun, wait.start(overdue.depth) + overdue.begun)
+        end = begun + self._delays[wait.key]
+        while True:
+            changed = wait.changed
+            if wait.expiries >= overdue.expiries:
+                return await sleep(_REACTION_SECONDS)
+            if wait.expiries:
+                # A poll that is still going gets its remaining turns, even if it has fallen behind.
+                interval = overdue.expired / overdue.expiries
+                end = max(end, wait.expired + 2 * interval + _REACTION_SECONDS)
+            if not await self._pause(changed, end):
+                return None
+
+    async def _pause(self, changed: Promise[None], end: float) -> bool:
+        """Returns False instead if the time is up or the attempt has ended."""
+        endings = self._scheduler.ended, self._scheduler.closed
+        if (left := end - time.monotonic()) <= 0 or any(each.done for each in endings):
+            return False
+        await changed.wait_or(*endings, seconds=left)
+        return True

@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass, field
-from itertools import islice
+from itertools import dropwhile, islice, takewhile
 from traceback import walk_stack
 from types import FrameType, MappingProxyType
 from typing import NamedTuple
@@ -128,11 +128,23 @@ def current_branch() -> Branch | None:
     return place.get().branch or getattr(threading.current_thread(), "_caxton_place", START).branch
 
 
+def _is_users(frame: FrameType) -> bool:
+    package = frame.f_globals.get("__name__", "").partition(".")[0]
+    return package not in _LIBRARIES and package != "threading"
+
+
+def waiting_site() -> str:
+    """Names the user's line that waits. Changes outside its functions do not alter the name."""
+    frames = (frame for frame, _ in walk_stack(sys._getframe(1)))
+    own = takewhile(_is_users, dropwhile(lambda frame: not _is_users(frame), frames))
+    lines = [(f.f_code.co_name, (f.f_lineno or 0) - f.f_code.co_firstlineno) for f in own]
+    return _digest(str(lines))
+
+
 def note_poll(caller: FrameType, awaited: Branch | None) -> None:
     """In a framework's node, a `done()` that returns False to the user counts as a timeout."""
-    package = caller.f_globals.get("__name__", "").partition(".")[0]
-    if awaited and package not in _LIBRARIES and (branch := current_branch()):
-        branch.expire(awaited)
+    if awaited and _is_users(caller) and (branch := current_branch()):
+        branch.expire(waiting_site(), awaited)
 
 
 @contextmanager

@@ -8,7 +8,7 @@ from functools import cache, wraps
 from typing import Any, cast
 
 from caxton._engine.loop_hooks import Watcher, current_activity
-from caxton._engine.places import Expiry, current_branch, fork_thread
+from caxton._engine.places import Expiry, current_branch, fork_thread, waiting_site
 from caxton._engine.thread_hooks import handler_context, has_branches, starter, submitter
 from caxton._engine.wake_order import ConditionWait
 
@@ -96,7 +96,7 @@ def _expired(activity: Watcher, expiry: Expiry, joins: bool, awaited: object) ->
     if not (detours := activity.detours):
         return False
     if joins and (branch := current_branch()):
-        branch.expire()
+        branch.expire(waiting_site())
     if current_activity.get():
         return detours.thread_expired(expiry)
     if not (joins and has_branches.get() and activity.is_reader()):

@@ -258,6 +258,7 @@ class Execution:
         node.calls.inherits_results |= self._timeline.has_inherited_calls(node)
         node.tasks = TaskOrder(node.calls)
         with self._running(parent, node):
+            self._name_unit(parent, task)
             try:
                 if task.is_call:
                     await parent.owner.calls.flush()
@@ -274,6 +275,12 @@ class Execution:
                 raise
             finally:
                 node.tasks.closed = True
+
+    def _name_unit(self, caller: Node, task: Task) -> None:
+        kind, number = ("task", task.position[0]) if task.is_call else ("graph", task.graphs_number)
+        if caller.parent and number is not None and (branch := current_branch()):
+            slot = caller.owner.calls.slots.get((kind, number))
+            branch.unit = _unit_key(caller, slot) if slot else ""
 
     async def _fail(self, parent: Node, node: Node, task: Task, error: BaseException) -> None:
         # After a failed conditional edge, these would mark the node as finished without successors.
