@@ -2,7 +2,9 @@
 
 import asyncio
 import random
+import runpy
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from langgraph.func import task
@@ -11,6 +13,7 @@ from test_langgraph_serving import parallel
 from test_langgraph_timeouts import SECONDS, poll, wait_for, wait_without_cancelling
 
 from caxton import RunFailed, current_run
+from caxton._engine.places import waiting_site
 from caxton.langgraph import serve_graph
 
 
@@ -132,7 +135,7 @@ def decide_twice(app, timer, polls, steps, own_seconds=(0, 0), in_task=False):
         await asyncio.to_thread(time.sleep, own.pop(0) if own else own_seconds[0])
         await timer(job, polls)
         name, call = ("full", full) if job.done() else ("reduced", reduced)
-        is_late.set()
+        asyncio.get_running_loop().call_later(SECONDS, is_late.set)
         await job
         await (call() if in_task else pay(paid, name))
         replay(current_run())
@@ -211,3 +214,75 @@ def test_another_timeout_does_not_count_as_the_recorded_one(app, timer):
     with pytest.raises(RunFailed, match="other timeouts expired"):
         finish(app, buy)
     assert paid == ["full"]
+
+
+@pytest.mark.parametrize("kind", ["task", "subgraph"])
+def test_an_unfinished_call_does_not_pay_on_its_other_branch(app, kind):
+    paid, is_late = [], asyncio.Event()
+
+    async def buy(state):
+        job = asyncio.create_task(search(is_late, 1))
+        if paid:
+            await asyncio.to_thread(time.sleep, 6 * SECONDS)
+        price = "full" if await wait_without_cancelling(job) else "reduced"
+        is_late.set()
+        await job
+
+        async def charge(state=None):
+            await pay(paid, price)
+            replay(current_run())
+
+        await (task(charge)() if kind == "task" else parallel(c=charge).compile().ainvoke(state))
+
+    with pytest.raises(RunFailed, match="followed a timeout"):
+        finish(app, buy)
+    assert paid == ["reduced"]
+
+
+def test_a_poll_that_gives_up_sooner_does_not_pay_on_its_other_branch(app):
+    paid, is_late = [], asyncio.Event()
+
+    async def buy(state):
+        job = asyncio.create_task(search(is_late, 1))
+        await count_polls(job, 2)
+        if not paid:
+            is_late.set()
+            await job
+        await pay(paid, "reduced" if paid else "full")
+        replay(current_run())
+
+    with pytest.raises(RunFailed, match="followed a timeout"):
+        finish(app, buy)
+    assert paid == ["full"]
+
+
+def test_a_quick_poll_takes_about_as_many_turns_again(app):
+    turns = []
+
+    async def pages():
+        for number in range(30):
+            await current_run().step(f"page-{number}", asyncio.sleep, 0.02)
+
+    async def buy(state):
+        job = asyncio.create_task(pages())
+        turns.append(0)
+        while not job.done():
+            await asyncio.sleep(0.01)
+            turns[-1] += 1
+        await pay([], "item")
+        replay(current_run())
+
+    finish(app, buy)
+    assert turns[1] < 2 * turns[0]
+
+
+def test_a_timeout_keeps_its_name_if_its_line_moves(tmp_path):
+    def name(number, source):
+        (path := tmp_path / f"v{number}.py").write_text(f"def node():\n{source}\n")
+        node = runpy.run_path(str(path), {"site": waiting_site})["node"]
+        with ThreadPoolExecutor(1) as pool:
+            return pool.submit(node).result()
+
+    first = name(1, "    return site()")
+    assert name(2, "    # A comment\n    return site()") == first
+    assert name(3, "    return str(site())") != first

@@ -25,6 +25,8 @@ _PREFIX = "caxton-late-"
 _GRACE_SECONDS = 5
 # How long the code gets to notice its timeout, before the outcome follows.
 _REACTION_SECONDS = 0.05
+# How much later than before a timeout may expire.
+_JITTER_SECONDS = 0.25
 _AGAIN = (
     "run %s holds back '%s' until its timeout has expired again, because '%s' followed that. "
     "To try a slow call again, use its timeout option, or fork the run from '%s' or earlier"
@@ -98,11 +100,13 @@ class NodeTimeouts:
         late = call.branch.take_late(call.number)
         if operation.key in self._history.entries:
             return
-        for wait in (missed := self._missed.get(call.branch.root(), [])):
+        missed = self._missed.get(call.branch.root(), [])
+        missed[:] = [wait for wait in missed if self._missing(wait) or self._bypassed(wait)]
+        for wait in missed:
             if (record := self._missing(wait)) and record["timed"]:
                 raise FinalFailure(_REPLACED.format(call.key, record["call"], wait.key))
         for wait in (*missed, *late):
-            if record := self._bypassed(wait):
+            if (record := self._bypassed(wait)) and self._may_replace(call, wait, record):
                 raise FinalFailure(_EARLY.format(call.key, record["call"], wait.key))
         if late := {w for w in late if self.waits[w.key] is w and w.rounds >= call.rounds}:
             self._record(call, sorted(late, key=lambda wait: wait.key))
@@ -120,7 +124,7 @@ class NodeTimeouts:
             # A cancellation that followed a failure does not recur once a resume has retried that.
             "timed": any(wait.sites for wait in late) or not self._history.failures,
             "expiries": {w.key: w.expiries for w in late if w.observed > call.begun},
-            # The delay is never longer than the real one, which has met any other deadline.
+            # The delay is at most the real one, which has met any other deadline.
             "delays": {
                 w.key: round(min(w.observed - w.begun, 2 * (w.expired - w.begun) + 1), 3)
                 for w in late
@@ -147,11 +151,27 @@ class NodeTimeouts:
         if wait.retries or wait.key not in self._overdue:
             return None
         overdue, record = self._overdue[wait.key]
-        if wait.expiries >= overdue.expiries and wait.sites <= set(overdue.sites):
+        if wait.released and wait.expiries >= overdue.expiries and wait.sites <= {*overdue.sites}:
             return None
+        return None if self._has_begun(record["call"], wait) else record
+
+    def _may_replace(self, call: Wait, wait: Wait, record: Any) -> bool:
+        """Whether a new call can be the alternative to the recorded one."""
         # A finished task or subgraph does not begin its calls again.
-        keys = {record["call"], *record["units"]} - wait.branch.units()
-        return None if any(self._has_begun(key, wait) for key in keys) else record
+        is_same_node = call.key.partition("/")[0] == record["call"].partition("/")[0]
+        units = () if is_same_node else {*record["units"]} - wait.branch.units()
+        if any(self._has_begun(key, wait) for key in units):
+            return False
+        if wait.released or not wait.sites <= {*self._overdue[wait.key][0].sites}:
+            return True
+        # While a pool polls for this outcome, it reacts to the results of its other jobs.
+        own, root = {*call.branch.lineage()}, call.branch.root()
+        return not any(
+            wait.begun < other.observed < call.begun
+            and other.branch not in own
+            and other.branch.root() is root
+            for other in reversed(self.waits.values())
+        )
 
     def _has_begun(self, key: str, wait: Wait) -> bool:
         if not (call := self.waits.get(key)):
@@ -192,9 +212,9 @@ class NodeTimeouts:
         elif key in self._delays and key not in self._preceded and not wait.expiries:
             # Only a cancellation preceded it.
             await self._hold_overdue(wait, _Overdue(1, [], 0, 0, 0))
+        wait.released = True
         if self._missing(wait) or self._bypassed(wait):
             self._missed[wait.branch.root()].append(wait)
-        wait.released = True
 
     async def _hold_for_call(self, wait: Wait, record: Any) -> None:
         if not self._warned:
@@ -216,14 +236,17 @@ class NodeTimeouts:
             return None
         # If the task has got here sooner than before, its timeout is that much further away.
         begun = max(wait.begun, wait.start(overdue.depth) + overdue.begun)
-        end = begun + self._delays[wait.key]
+        delay = self._delays[wait.key]
+        end = begun + delay + min(delay / 2, _JITTER_SECONDS)
+        polled = overdue.expired - overdue.begun
+        interval = polled / max(1, overdue.expiries - 1)
         while True:
             changed = wait.changed
             if wait.expiries >= overdue.expiries:
-                return await sleep(_REACTION_SECONDS)
+                # A quick poll must not get many more turns than it had.
+                return await sleep(min(_REACTION_SECONDS, max(delay - polled, interval / 2)))
             if wait.expiries:
                 # A poll that is still going gets its remaining turns, even if it has fallen behind.
-                interval = overdue.expired / overdue.expiries
                 end = max(end, wait.expired + 2 * interval + _REACTION_SECONDS)
             if not await self._pause(changed, end):
                 return None

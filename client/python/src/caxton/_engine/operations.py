@@ -57,6 +57,8 @@ async def call_local(live: Invocation, operation: Operation, work: Work) -> Any:
             raise
         if operation.replaced:
             raise HandlerExit(_REPLACED)
+        # If the attempt has ended meanwhile, a registered call would never be performed.
+        live.check()
     if is_blocking():
         _register(live, operation)
         await observe(live, operation, meanwhile=lambda: _perform(live, operation, work))

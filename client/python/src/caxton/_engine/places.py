@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import linecache
 import sys
 import threading
 import zlib
@@ -134,10 +135,10 @@ def _is_users(frame: FrameType) -> bool:
 
 
 def waiting_site() -> str:
-    """Names the user's line that waits. Changes outside its functions do not alter the name."""
+    """Names the user's lines that wait by their text, which a deployment rarely changes."""
     frames = (frame for frame, _ in walk_stack(sys._getframe(1)))
     own = takewhile(_is_users, dropwhile(lambda frame: not _is_users(frame), frames))
-    lines = [(f.f_code.co_name, (f.f_lineno or 0) - f.f_code.co_firstlineno) for f in own]
+    lines = [linecache.getline(f.f_code.co_filename, f.f_lineno or 0).strip() for f in own]
     return _digest(str(lines))
 
 
