@@ -92,3 +92,43 @@ def test_a_rejection_ends_the_run_while_a_thread_is_held_back(app):
     with pytest.raises(RunFailed, match="followed a timeout"):
         finish(app, buy)
     assert paid == ["b", "c"]
+
+
+def test_a_job_without_operations_may_overtake_one_that_is_held_back(app):
+    paid = []
+
+    async def ask():
+        await asyncio.sleep(1.5 * SECONDS if paid else 60)
+        return "a"
+
+    async def search():
+        await current_run().step("search", asyncio.sleep, 6.5 * SECONDS)
+        return "b"
+
+    async def buy(state):
+        pending = {asyncio.create_task(ask()), asyncio.create_task(search())}
+        while pending:
+            done, pending = await asyncio.wait(pending, timeout=SECONDS)
+            for each in done:
+                await pay(paid, each.result())
+                replay(current_run())
+
+    finish(app, buy)
+    assert paid == ["b", "a"]
+
+
+def test_an_earlier_result_does_not_let_a_pool_give_up_sooner(app):
+    paid = []
+
+    async def buy(state):
+        run, turns = current_run(), 4 if paid else 1000
+        quotes = {"a": SECONDS / 2, "b": 8.5 * SECONDS}
+        pending = {asyncio.create_task(run.step(n, asyncio.sleep, s)) for n, s in quotes.items()}
+        while pending and (turns := turns - 1):
+            _, pending = await asyncio.wait(pending, timeout=SECONDS)
+        await pay(paid, "reduced" if pending else "full")
+        replay(run)
+
+    with pytest.raises(RunFailed, match="followed a timeout"):
+        finish(app, buy)
+    assert paid == ["full"]

@@ -237,3 +237,32 @@ def test_a_replay_may_skip_the_call_that_followed_a_timeout(app, kind):
     with app.worker():
         served.submit_sync({"items": []}).result_sync(30)
     assert calls == ["warn", "pay"]
+
+
+def test_a_timeout_expires_again_although_the_job_has_a_longer_one(app):
+    async def timer(call):
+        return await wait_without_cancelling(asyncio.wait_for(call, 60))
+
+    run_twice(app, [[(timer, kind)] for kind in KINDS])
+
+
+def test_a_job_meets_its_own_deadline_if_the_nodes_timeout_does_not_recur(app):
+    paid, is_late = [], asyncio.Event()
+
+    async def quote(run):
+        await asyncio.wait_for(run.step("quote", is_late.wait), 10 * SECONDS)
+
+    async def buy(state):
+        run = current_run()
+        job = asyncio.create_task(quote(run))
+        if not paid:
+            await wait_without_cancelling(job)
+            await run.effect("warn", lambda _: paid.append("warn"))
+            is_late.set()
+        await job
+        replay(run)
+
+    served = serve_graph(app, parallel(buy=buy).compile(), name="g", attempts=2)
+    with app.worker():
+        served.submit_sync({"items": []}).result_sync(30)
+    assert paid == ["warn"]

@@ -28,6 +28,8 @@ class Wait:
     sites: frozenset[str] = frozenset()
     # How many tasks lie between it and the outermost branch that has timed out.
     depth = 0
+    # A deadline inside that branch's job, which had not expired by the last timeout.
+    deadline = math.inf
     # Its branch can run other code meanwhile, as the reader of a subgraph's stream does.
     streams = False
     # It is an effect or a child, or a task or subgraph that may contain one.
@@ -77,14 +79,16 @@ class Branch:
         self.has_called = False
         # The key of the task or subgraph whose node it is.
         self.unit = ""
+        # When one of its jobs last ended, and how many of its timers have expired since.
+        self._joined: tuple[float, int] = parent._joined if parent else (-math.inf, 0)
         # That of its place, if it is an asyncio task.
         self.path: tuple[tuple[str, int], ...] = ()
         # What it and its descendants wait for, each with the branch that waits.
         self._waits: set[tuple[Wait, Branch]] = set()
         # The waits that it has given up on, each with the moment.
         self._late: dict[Wait, int] = {}
-        # Each tells whether one of its deadlines is over.
-        self._deadlines: list[Callable[[], bool]] = []
+        # The time of each of its deadlines, and whether that is over.
+        self._deadlines: list[tuple[float, Callable[[], bool]]] = []
 
     def lineage(self) -> Iterator[Branch]:
         branch: Branch | None = self
@@ -115,16 +119,28 @@ class Branch:
             for branch in self.lineage():
                 branch._waits.discard((wait, self))
 
-    def add_deadline(self, is_over: Callable[[], bool]) -> None:
-        self._deadlines = [*(each for each in self._deadlines if not each()), is_over]
+    def add_deadline(self, seconds: float, is_over: Callable[[], bool]) -> None:
+        pending = (each for each in self._deadlines if not each[1]())
+        self._deadlines = [*pending, (time.monotonic() + seconds, is_over)]
+
+    def note_end(self, _: object) -> None:
+        if self.parent:
+            self.parent._joined = time.monotonic(), 0
+
+    def reacts_to_job(self, since: float) -> bool:
+        """Whether it acts on the end of a job. One more timeout may have told it of that end."""
+        ended, timeouts = self._joined
+        return since < ended and timeouts <= 1
 
     def expire(self, site: str, awaited: Branch | None = None) -> None:
         """Notes that its wait for this descendant, or for any, has timed out."""
+        if not awaited:
+            self._joined = self._joined[0], self._joined[1] + 1
         for wait, waiter in list((awaited or self)._waits):
             inner = itertools.takewhile(lambda each: each is not self, waiter.lineage())
-            # Holding up a wait that has its own deadline could make that one expire.
-            has_deadline = any(not is_over() for each in inner for is_over in each._deadlines)
-            if not has_deadline and not (wait.streams and waiter is self):
+            if not (wait.streams and waiter is self):
+                pending = (at for each in inner for at, is_over in each._deadlines if not is_over())
+                wait.deadline = min(pending, default=math.inf)
                 wait.sites |= {site}
                 if self in (lineage := list(wait.branch.lineage())):
                     wait.depth = max(wait.depth, lineage.index(self))

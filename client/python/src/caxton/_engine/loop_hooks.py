@@ -127,7 +127,7 @@ def _start_timer(loop: Any, plain: Any, /, *args: Any, **options: Any) -> Any:
     millis = round(max(0, min(1000 * (when - now), 1 << 30)))
     detour: Detour = Detour(loop, resume, lambda: over or timer.cancelled(), millis, bool(limits))
     if branch:
-        branch.add_deadline(detour.cancelled)
+        branch.add_deadline(when - now, detour.cancelled)
     if detours:
         detours.start(detour)
     return timer

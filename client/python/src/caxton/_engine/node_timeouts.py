@@ -6,6 +6,7 @@ recorded instead, and are held back when the node runs again.
 
 import contextlib
 import json
+import math
 import time
 from collections import defaultdict
 from collections.abc import Iterator
@@ -74,6 +75,8 @@ class NodeTimeouts:
         self._delays: dict[str, float] = {}
         # For each of those, its timeouts and the record of the next call.
         self._overdue: dict[str, tuple[_Overdue, Any]] = {}
+        # For each wait, the longest hold that meets the deadline of its own job.
+        self._limits: dict[str, float] = {}
         self._count, self._warned = 0, False
         while entry := self._history.entries.get(f"{_PREFIX}{self._count}"):
             self._learn(json.loads(entry.result))
@@ -82,6 +85,8 @@ class NodeTimeouts:
         record["key"] = f"{_PREFIX}{self._count}"
         self._count += 1
         self._delays |= record["delays"]
+        for key in record["expiries"] | record["delays"]:
+            self._limits[key] = record.get("limits", {}).get(key, math.inf)
         for key, fields in record.get("overdue", {}).items():
             self._overdue[key] = _Overdue(*fields), record
         self._preceded |= dict.fromkeys(record["expiries"], record)
@@ -133,6 +138,11 @@ class NodeTimeouts:
             "overdue": {
                 w.key: _Overdue.of(w) for w in late if w.sites and w.observed <= call.begun
             },
+            "limits": {
+                w.key: round(w.deadline - w.begun - _JITTER_SECONDS, 3)
+                for w in late
+                if w.expired + 2 * _JITTER_SECONDS < w.deadline < math.inf
+            },
             "units": sorted(call.branch.units()),
         }
         key = f"{_PREFIX}{self._count}"
@@ -165,13 +175,7 @@ class NodeTimeouts:
         if wait.released or not wait.sites <= {*self._overdue[wait.key][0].sites}:
             return True
         # While a pool polls for this outcome, it reacts to the results of its other jobs.
-        own, root = {*call.branch.lineage()}, call.branch.root()
-        return not any(
-            wait.begun < other.observed < call.begun
-            and other.branch not in own
-            and other.branch.root() is root
-            for other in reversed(self.waits.values())
-        )
+        return not call.branch.reacts_to_job(wait.begun)
 
     def _has_begun(self, key: str, wait: Wait) -> bool:
         if not (call := self.waits.get(key)):
@@ -228,7 +232,7 @@ class NodeTimeouts:
                     self._held[missing["call"]].add(wait)
             if not missing:
                 return await sleep(_REACTION_SECONDS)
-            if not await self._pause(changed, end):
+            if not await self._pause(wait, changed, end):
                 return None
 
     async def _hold_overdue(self, wait: Wait, overdue: _Overdue) -> None:
@@ -248,12 +252,13 @@ class NodeTimeouts:
             if wait.expiries:
                 # A poll that is still going gets its remaining turns, even if it has fallen behind.
                 end = max(end, wait.expired + 2 * interval + _REACTION_SECONDS)
-            if not await self._pause(changed, end):
+            if not await self._pause(wait, changed, end):
                 return None
 
-    async def _pause(self, changed: Promise[None], end: float) -> bool:
+    async def _pause(self, wait: Wait, changed: Promise[None], end: float) -> bool:
         """Returns False instead if the time is up or the attempt has ended."""
         endings = self._scheduler.ended, self._scheduler.closed
+        end = min(end, wait.begun + self._limits[wait.key])
         if (left := end - time.monotonic()) <= 0 or any(each.done for each in endings):
             return False
         await changed.wait_or(*endings, seconds=left)

@@ -94,6 +94,7 @@ class NodeFuture(Future[Any]):
 def watch_node_polls(future: Any, branch: Branch) -> None:
     if type(future) is Future:
         future.__class__, vars(future)["branch"] = NodeFuture, branch
+        future.add_done_callback(branch.note_end)
 
 
 class Polls:

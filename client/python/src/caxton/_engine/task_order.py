@@ -8,6 +8,7 @@ import asyncio
 import sys
 import weakref
 from collections.abc import Callable, Iterable, Iterator
+from contextvars import Context
 from typing import Any
 
 from caxton._engine.places import note_poll, place
@@ -37,6 +38,7 @@ class NodeTask(NumberedTask):
         super().__init__(*args, **options)
         if self._branch:
             self._branch.task = weakref.ref(self)
+            self.add_done_callback(self._branch.note_end, context=Context())
 
     def done(self) -> bool:
         if not (done := super().done()):
