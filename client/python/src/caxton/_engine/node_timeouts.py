@@ -67,6 +67,8 @@ class NodeTimeouts:
         self.waits: dict[str, Wait] = {}
         # The waits that are held back, by the call that releases them.
         self._held: dict[str, set[Wait]] = defaultdict(set)
+        # Each of those until it is released, with a promise of that moment.
+        self._holding: dict[Wait, Promise[None]] = {}
         # Those whose timeouts may not have recurred, by the outermost node.
         self._missed: dict[Branch, list[Wait]] = defaultdict(list)
         # For each wait, the record of the last call that began before its outcome.
@@ -95,8 +97,7 @@ class NodeTimeouts:
         """Is called with the invocation's lock. Raises FinalFailure if it must not begin."""
         if not operation.scope.owner and (branch := current_branch()):
             self._add(operation.key, branch, operation.rounds).acts = operation.kind in ACTING_KINDS
-            for held in self._held.pop(operation.key, ()):
-                held.notify()
+            self._release(operation.key)
         outer = operation
         while outer.scope.owner:
             outer = outer.scope.owner
@@ -113,8 +114,20 @@ class NodeTimeouts:
         for wait in (*missed, *late):
             if (record := self._bypassed(wait)) and self._may_replace(call, wait, record):
                 raise FinalFailure(_EARLY.format(call.key, record["call"], wait.key))
-        if late := {w for w in late if self.waits[w.key] is w and w.rounds >= call.rounds}:
-            self._record(call, sorted(late, key=lambda wait: wait.key))
+        self._record(call, late)
+
+    def asked(self, key: str, rounds: int) -> None:
+        """The answer to a question that followed a timeout applies only if that expires again."""
+        if branch := current_branch():
+            with self._scheduler.lock:
+                call = self._add(key, branch, rounds)
+                self._release(key)
+                late = branch.take_late(call.number)
+                self._record(call, {wait for wait in late if not self.was_late(wait.key)})
+
+    def _release(self, key: str) -> None:
+        for held in self._held.pop(key, ()):
+            held.notify()
 
     def _add(self, key: str, branch: Branch, rounds: int) -> Wait:
         earlier, wait = self.waits.get(key), Wait(key, branch, rounds)
@@ -122,7 +135,10 @@ class NodeTimeouts:
         self.waits[key], wait.retries = wait, key in self._history.failures
         return wait
 
-    def _record(self, call: Wait, late: list[Wait]) -> None:
+    def _record(self, call: Wait, waits: set[Wait]) -> None:
+        current = (w for w in waits if self.waits[w.key] is w and w.rounds >= call.rounds)
+        if not (late := sorted(current, key=lambda wait: wait.key)):
+            return
         record = {
             "call": call.key,
             "seconds": round(call.begun - call.branch.root().begun, 3),
@@ -210,15 +226,33 @@ class NodeTimeouts:
         if not (wait := self.waits.get(key)) or wait.released:
             return
         if record := self._missing(wait):
-            await self._hold_for_call(wait, record)
+            released = self._holding.setdefault(wait, Promise())
+            try:
+                await self._hold_for_call(wait, record)
+            finally:
+                self._holding.pop(wait, None)
+                released.set(None)
         if key in self._overdue:
             await self._hold_overdue(wait, self._overdue[key][0])
         elif key in self._delays and key not in self._preceded and not wait.expiries:
             # Only a cancellation preceded it.
             await self._hold_overdue(wait, _Overdue(1, [], 0, 0, 0))
+        await self._let_earlier_ones_pass(wait)
         wait.released = True
         if self._missing(wait) or self._bypassed(wait):
             self._missed[wait.branch.root()].append(wait)
+
+    async def _let_earlier_ones_pass(self, wait: Wait) -> None:
+        """A call that releases an outcome must not overtake it, as a hedged request would."""
+        history = self._history
+        if not (own := self._holding and history.settled(wait.key)):
+            return
+        for held, released in list(self._holding.items()):
+            entry = history.settled(held.key)
+            is_earlier = entry and history.number(entry) < history.number(own)
+            if is_earlier and held.branch.root() is wait.branch.root() and not self._missing(held):
+                await released.wait_or(self._scheduler.ended, self._scheduler.closed)
+                await sleep(_REACTION_SECONDS)
 
     async def _hold_for_call(self, wait: Wait, record: Any) -> None:
         if not self._warned:

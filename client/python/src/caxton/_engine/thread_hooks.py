@@ -7,11 +7,13 @@ import asyncio
 import threading
 from collections.abc import Callable
 from concurrent.futures import Future, ThreadPoolExecutor
+from contextlib import suppress
 from contextvars import Context, ContextVar, copy_context
-from functools import cache, wraps
+from functools import cache, partial, wraps
 from typing import Any
 
 from caxton._engine.blocked import ThreadWatch
+from caxton._engine.branches import Branch
 from caxton._engine.call_sites import branch_site, call_site
 from caxton._engine.loop_hooks import current_activity
 from caxton._engine.places import START, fork_thread, place
@@ -20,6 +22,14 @@ from caxton._runtime import Promise
 # Whether the calling job or thread has started further ones.
 has_branches: ContextVar[bool] = ContextVar("caxton_has_branches", default=False)
 submitter: ContextVar[Context | None] = ContextVar("caxton_submitter", default=None)
+
+
+def _enter_branch(function: object, branch: Branch) -> None:
+    """A job in a copied context would otherwise count as part of the code that submits it."""
+    run = function.func if isinstance(function, partial) else function
+    if isinstance(copied := getattr(run, "__self__", None), Context):
+        with suppress(RuntimeError):  # Another thread is using it.
+            copied.run(place.set, copied.get(place, START)._replace(branch=branch))
 
 
 def starter() -> Context | None:
@@ -54,6 +64,8 @@ def watch_threads() -> None:
         site = call_site()
         own = START if activity.in_call or asyncio._get_running_loop() else fork_thread()
         has_branches.set(has_branches.get() or not activity.in_call)
+        if own.branch:
+            _enter_branch(function, own.branch)
 
         detours = None if own is START else activity.detours
         if detours:

@@ -118,6 +118,8 @@ class Execution:
         if (node := current_node.get()).is_foreign:
             return plain(value, response_schema=response_schema)
         node.owner.calls.keep_failures()
+        node.owner.tasks.keep_timeouts()
+        self._timeouts.asked(node.prefix + "caxton-interrupt", node.round().rounds)
         visit = self._timeline.visit(node.owner)
         self._answers.check_input_changes(node)
         answer = self._answers.take(node, visit, value, response_schema)
@@ -151,6 +153,7 @@ class Execution:
             node.owner.calls.keep_failures()
             for each in node.lineage():
                 each.owner.calls.note_effect(operation.key, self._live.scheduler.operations)
+                each.owner.tasks.keep_timeouts()
             node.owner.calls.start_flush()
 
     def call(self, call: Call, start: Callable[[int], Any], is_async: bool) -> Any:
@@ -160,7 +163,7 @@ class Execution:
             (lambda: run_sync(self._timeouts.hold(key))) if self._timeouts.was_late(key) else None
         )
         tasks = current_node.get().owner.tasks
-        result = tasks.call(slot.number, partial(start, slot.number), is_async, hold)
+        result = tasks.call(slot, partial(start, slot.number), is_async, hold)
         result.branch, result.on_read = branch, partial(self._failed_calls.observe, key)
         result.add_done_callback(lambda _: lifetime.close())
         return result
@@ -170,6 +173,10 @@ class Execution:
         key, _ = self._begin_unit(slot, lifetime)
         lifetime.callback(self._failed_calls.observe, key)
         await self._timeouts.hold(key)
+
+    def order_subgraph(self, number: int) -> Callable[[bool], Awaitable[None]]:
+        owner = current_node.get().owner
+        return owner.tasks.start_subgraph(owner.calls.slots["graph", number])
 
     def _begin_unit(self, slot: Slot, lifetime: ExitStack) -> tuple[str, Branch | None]:
         key = _unit_key(node := current_node.get(), slot)
@@ -433,6 +440,8 @@ class Execution:
             if node.tool_count:
                 await draining.let_calls_finish(self._live, node)
             node.calls.release_failures(error)
+            if isinstance(error, Exception):
+                node.tasks.forget_timeouts()
             if not self._live.root.closed:
                 await self._skipped.note_caught(node, error)
                 await node.calls.flush()
