@@ -79,6 +79,8 @@ class Branch:
         self.has_called = False
         # The key of the task or subgraph whose node it is.
         self.unit = ""
+        # The key of the first operation, task or subgraph that it or a descendant has waited for.
+        self.first_wait = ""
         # When one of its jobs last ended, and how many of its timers have expired since.
         self._joined: tuple[float, int] = parent._joined if parent else (-math.inf, 0)
         # That of its place, if it is an asyncio task.
@@ -110,6 +112,7 @@ class Branch:
     def waiting(self, wait: Wait) -> Iterator[None]:
         for branch in self.lineage():
             branch._waits.add((wait, self))
+            branch.first_wait = branch.first_wait or wait.key
         try:
             yield
         except asyncio.CancelledError:

@@ -21,7 +21,7 @@ from caxton.app import App
 from caxton.errors import CaxtonError, FinalFailure, RetryAfter
 from caxton.function import Function
 from caxton.langgraph._layout import own_thread
-from caxton.langgraph._served import hooks
+from caxton.langgraph._served import hooks, race_hooks
 from caxton.langgraph._served.answers import Answers
 from caxton.langgraph._served.branches import merge_stopped
 from caxton.langgraph._served.checkpoints import Marks, last_metadata
@@ -79,6 +79,7 @@ def serve_graph(
         raise TypeError("each of the units must be a function of the response")
     modes = stream_modes(stream)
     hooks.install()
+    race_hooks.install()
     expected_as_json.add(f"the result of '{name}'")
 
     async def final_state(run: Run, graph_input: Any) -> Any:

@@ -28,7 +28,7 @@ from caxton.langgraph._served.checkpoints import Marks
 from caxton.langgraph._served.counters import Counts, counting
 from caxton.langgraph._served.except_clauses import is_cleaning_up, is_invoked, will_leave
 from caxton.langgraph._served.forks import ForkPath
-from caxton.langgraph._served.host import Call, Task, Tools
+from caxton.langgraph._served.host import Call, Choose, Task, Tools
 from caxton.langgraph._served.identity import fingerprint
 from caxton.langgraph._served.nodes import Node, calling_node, current_node, node_context
 from caxton.langgraph._served.restarts import Restarts
@@ -41,6 +41,7 @@ from caxton.langgraph._served.task_order import TaskOrder
 from caxton.langgraph._served.task_records import note_task, of_other_tasks
 from caxton.langgraph._served.timeline import Timeline
 from caxton.langgraph._served.tool_calls import check_key, with_call_id
+from caxton.langgraph._served.winners import Race, Winners
 
 BREAKPOINTS = (
     "a served graph cannot use interrupt_before or interrupt_after. "
@@ -61,9 +62,10 @@ class Execution:
         timeline: Timeline,
         streams: Streams,
         restarts: Restarts,
+        winners: Winners,
     ) -> None:
         self._marks, self._answers, self._timeline = marks, answers, timeline
-        self._streams, self._restarts = streams, restarts
+        self._streams, self._restarts, self._winners = streams, restarts, winners
         self._live, self._root = marks.run._live, Node()
         self._fork_path, self._failed_calls = ForkPath(self._live), FailedCalls(self._live)
         self._failures = SiblingFailures(self._live, self._root)
@@ -119,6 +121,7 @@ class Execution:
             return plain(value, response_schema=response_schema)
         node.owner.calls.keep_failures()
         node.owner.tasks.keep_timeouts()
+        self._winners.record(node)
         self._timeouts.asked(node.prefix + "caxton-interrupt", node.round().rounds)
         visit = self._timeline.visit(node.owner)
         self._answers.check_input_changes(node)
@@ -146,6 +149,8 @@ class Execution:
             self._answers.check_effect(node, operation.key)
             self._fork_path.check_effect(node, operation)
             check_key(self._live.history, node, operation.key)
+            self._winners.check(node, operation.key)
+            self._winners.record(node)
             error = self._failures.raised.get(operation.key)
             keep_handled_failure(self._live, operation.key, error)
             self._skipped.keep_effect(node, operation, error)
@@ -163,7 +168,7 @@ class Execution:
             (lambda: run_sync(self._timeouts.hold(key))) if self._timeouts.was_late(key) else None
         )
         tasks = current_node.get().owner.tasks
-        result = tasks.call(slot, partial(start, slot.number), is_async, hold)
+        result = tasks.call(slot.number, partial(start, slot.number), is_async, hold)
         result.branch, result.on_read = branch, partial(self._failed_calls.observe, key)
         result.add_done_callback(lambda _: lifetime.close())
         return result
@@ -174,9 +179,11 @@ class Execution:
         lifetime.callback(self._failed_calls.observe, key)
         await self._timeouts.hold(key)
 
-    def order_subgraph(self, number: int) -> Callable[[bool], Awaitable[None]]:
-        owner = current_node.get().owner
-        return owner.tasks.start_subgraph(owner.calls.slots["graph", number])
+    def racing(self) -> Callable[[Any], Choose] | None:
+        """A step or effect records the result of its own races."""
+        if not (node := current_node.get()).parent or self._live.scope().owner:
+            return None
+        return lambda members: Race(self._winners, node, members).choose
 
     def _begin_unit(self, slot: Slot, lifetime: ExitStack) -> tuple[str, Branch | None]:
         key = _unit_key(node := current_node.get(), slot)
@@ -189,6 +196,7 @@ class Execution:
     def start_subgraph(self, call: Call) -> int:
         number = self._claim(call).number
         (node := current_node.get()).owner.calls.raise_kept_failure("graph", number)
+        node.owner.tasks.keep_timeouts()
         if is_invoked() and will_leave(node.place.code):
             node.unguarded_graphs.add(number)
         return number

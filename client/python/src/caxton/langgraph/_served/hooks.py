@@ -64,8 +64,6 @@ def install() -> None:
             (loops.PregelLoop, "tick", _tick),
             (loops.AsyncPregelLoop, "__aenter__", _enter_graph),
             (loops.SyncPregelLoop, "__enter__", _on_thread(_enter_graph)),
-            (loops.AsyncPregelLoop, "__aexit__", _exit_graph),
-            (loops.SyncPregelLoop, "__exit__", _on_thread(_exit_graph)),
             *((Pregel, name, _read_state) for name in _STATE_READERS),
         ]
         wrappers = [(owner, name, _wrap(getattr(owner, name), hook)) for owner, name, hook in hooks]
@@ -211,29 +209,12 @@ def _read_state(served: Host, plain: Any, graph: Any, config: Any, **options: An
 
 
 async def _enter_graph(served: Host, plain: Any, loop: Any) -> Any:
-    if (number := loop._caxton_number) is None:
-        return await plain(loop)
-    loop._caxton_end = served.order_subgraph(number)
-    try:
-        with ExitStack() as lifetime:
-            await served.hold_subgraph(number, lifetime)
-            entered = await plain(loop)
-            loop.stack.enter_context(lifetime.pop_all())
-    except BaseException:
-        await loop._caxton_end(False)
-        raise
+    with ExitStack() as lifetime:
+        if loop._caxton_number is not None:
+            await served.hold_subgraph(loop._caxton_number, lifetime)
+        entered = await plain(loop)
+        loop.stack.enter_context(lifetime.pop_all())
     return entered
-
-
-async def _exit_graph(_: Host, plain: Any, loop: Any, kind: Any, *error: Any) -> Any:
-    has_result = False
-    try:
-        is_suppressed = await plain(loop, kind, *error)
-        has_result = kind is None
-        return is_suppressed
-    finally:
-        if end := getattr(loop, "_caxton_end", None):
-            await end(has_result)
 
 
 def _tick(served: Host, plain: Any, loop: Any) -> Any:

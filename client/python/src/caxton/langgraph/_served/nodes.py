@@ -39,6 +39,19 @@ from caxton.langgraph._served.task_order import TaskOrder
 current_node: ContextVar[Node] = ContextVar("caxton_node")
 
 
+class Races:
+    """The calls that have raced in one round, by their keys."""
+
+    def __init__(self) -> None:
+        self.reported: set[str] = set()
+        # The race of each one, by its key and by the branch that makes it.
+        self.joined: dict[str | Branch, str] = {}
+        # For each race, how many of its recorded results are over.
+        self.positions: Counter[str] = Counter()
+        # A recorded winner that has not won again.
+        self.lost = ""
+
+
 class Round(KeySpace):
     """One execution of a node's code. A RetryPolicy causes several."""
 
@@ -57,6 +70,7 @@ class Round(KeySpace):
         # For each changed request: its answer's outcome, the earlier answers, and those in use.
         self.changed_requests: list[tuple[int, list[str], set[str]]] = []
         self.raised: dict[str, Interrupt[Any]] = {}
+        self.races = Races()
 
 
 class InnerTurn(NamedTuple):
@@ -151,6 +165,8 @@ class Node:
         self.failed_keys: dict[str, set[str]] = {}
         # The notes of its inner nodes whose error handlers are due, by checkpoint and position.
         self.handled: dict[str, Calls] = {}
+        # The unrecorded results of the races in it and its inner nodes, if it is the outermost.
+        self.race_results: list[tuple[Node, Round, list[Any]]] = []
         self._round = Round(f"node-{key[:12]}/", 1)
 
     @property
@@ -173,6 +189,10 @@ class Node:
                 for each in (branch.lineage() if branch else ())
             )
         )
+
+    def is_in(self, round: Round) -> bool:
+        """Whether no retry has followed that round."""
+        return round is self._round and not any(node.is_replaced() for node in self.lineage())
 
     def is_replaced(self) -> bool:
         """Whether a retry has followed the round of its parent that called it."""

@@ -1,4 +1,4 @@
-"""Gives a node the results of its tasks and subgraphs in the same order each time that it runs.
+"""Gives a node the results of its `@task` calls in the same order each time that it runs.
 
 LangGraph returns all saved results at once, which would change the winner of a race or a timeout.
 """
@@ -8,8 +8,8 @@ import math
 import sys
 import threading
 import time
-from collections.abc import Awaitable, Callable, Generator
-from concurrent.futures import Future, InvalidStateError
+from collections.abc import Callable, Generator
+from concurrent.futures import InvalidStateError
 from contextlib import suppress
 from contextvars import copy_context
 from copy import deepcopy
@@ -19,10 +19,9 @@ from typing import Any
 from caxton._engine.branches import Branch
 from caxton._engine.places import note_poll
 from caxton._engine.polls import NodeFuture
-from caxton._runtime import is_blocking, post, run_sync
+from caxton._runtime import post, run_sync
 from caxton._runtime.threads import start_thread
 from caxton.langgraph._served.calls import Calls
-from caxton.langgraph._served.slots import Slot
 
 # What a thread, and a task, gets for its reaction to one result before the next one.
 _THREAD_SECONDS, _LOOP_ITERATIONS = 0.01, 20
@@ -76,15 +75,15 @@ class TaskOrder:
         self.closed = False
         self._calls, self._lock = calls, threading.Lock()
         self._ranks = sum(key.startswith("rank/") for key in calls.notes)
-        # The futures that the node holds, and LangGraph's finished ones.
-        self._open: dict[Slot, Any] = {}
-        self._ended: dict[Slot, Any] = {}
+        # The futures that the node holds, and LangGraph's finished ones, by number.
+        self._open: dict[int, Any] = {}
+        self._ended: dict[int, Any] = {}
         self._delivering = False
         # When the node gave up on each task, unless it has done something about that.
-        self._given_up: dict[Slot, float] = {}
+        self._given_up: dict[int, float] = {}
 
     def call(
-        self, slot: Slot, start: Callable[[], Any], is_async: bool, hold: Callable[[], None] | None
+        self, number: int, start: Callable[[], Any], is_async: bool, hold: Callable[[], None] | None
     ) -> Any:
         """`hold` blocks for as long as the call must not begin."""
         begun = time.monotonic()
@@ -93,8 +92,8 @@ class TaskOrder:
         def give_up() -> None:
             if not self.closed:
                 with self._lock:
-                    self._given_up[slot] = now = time.monotonic()
-                self._calls.note(_timeout_key(slot), now - begun)
+                    self._given_up[number] = now = time.monotonic()
+                self._calls.note(f"timeout/{number}", now - begun)
                 self._calls.start_flush()
 
         def begin() -> None:
@@ -107,18 +106,18 @@ class TaskOrder:
         def end(inner: Any) -> None:
             if _has_result(inner):
                 self.keep_timeouts(begun)
-            self._end(slot, inner)
+            self._end(number, inner)
 
         def done(_: object) -> None:
             if outer.cancelled():
                 give_up()
-                self._end(slot, outer)
+                self._end(number, outer)
 
         outer.on_timeout = give_up
         outer.add_done_callback(done)
         with self._lock:
-            self._open[slot] = outer
-        if (seconds := self._calls.notes.get(_timeout_key(slot))) is None and not hold:
+            self._open[number] = outer
+        if (seconds := self._calls.notes.get(f"timeout/{number}")) is None and not hold:
             begin()
         else:
             # The node gave up on this call before, and gets the time to do so again.
@@ -129,63 +128,35 @@ class TaskOrder:
             timer.start()
         return outer
 
-    def start_subgraph(self, slot: Slot) -> Callable[[bool], Awaitable[None]]:
-        """Returns a function that is told whether it has succeeded, and then waits for its turn."""
-        begun = time.monotonic()
-        outer: Any = Future() if is_blocking() else asyncio.Future()
-        with self._lock:
-            self._open[slot] = outer
-
-        async def end(has_result: bool) -> None:
-            if has_result:
-                self.keep_timeouts(begun)
-            with self._lock:
-                is_last = len(self._open) == 1 and not self._delivering
-                if is_last or not (has_result or self._ended):
-                    del self._open[slot]
-                    return
-            inner: Future[None] = Future()
-            if has_result:
-                inner.set_result(None)
-            else:
-                inner.cancel()
-            self._end(slot, inner)
-            if has_result and isinstance(outer, Future):
-                outer.result()
-            elif has_result:
-                await outer
-
-        return end
-
     def keep_timeouts(self, before: float = math.inf) -> None:
         """The node has got a result or acted after these timeouts, so they must expire again."""
         with self._lock:
-            self._given_up = {slot: at for slot, at in self._given_up.items() if at > before}
+            self._given_up = {task: at for task, at in self._given_up.items() if at > before}
 
     def forget_timeouts(self) -> None:
         """Lets the next attempt of a failed node try the other slow tasks again."""
         with self._lock:
-            slots, self._given_up = self._given_up, {}
-        for slot in slots:
-            self._calls.note(_timeout_key(slot), None)
+            numbers, self._given_up = self._given_up, {}
+        for number in numbers:
+            self._calls.note(f"timeout/{number}", None)
 
-    def _end(self, slot: Slot, inner: Any) -> None:
+    def _end(self, number: int, inner: Any) -> None:
         with self._lock:
-            if slot in self._open:
-                self._ended[slot] = inner
+            if number in self._open:
+                self._ended[number] = inner
                 if not self._delivering:
                     self._delivering = True
-                    start_thread(partial(self._deliver_all, self._open[slot]))
+                    start_thread(partial(self._deliver_all, self._open[number]))
 
     def _deliver_all(self, outer: Any) -> None:
         while True:
             if self._ranks:
                 _let_react(outer)
             with self._lock:
-                if (slot := self._next()) is None:
+                if (number := self._next()) is None:
                     self._delivering = False
                     return
-                outer, inner = self._open.pop(slot), self._ended.pop(slot)
+                outer, inner = self._open.pop(number), self._ended.pop(number)
             # If this write fails, so does the node's own.
             with suppress(Exception):
                 run_sync(self._calls.flush())
@@ -194,29 +165,20 @@ class TaskOrder:
             else:
                 _settle(outer, inner)
 
-    def _next(self) -> Slot | None:
+    def _next(self) -> int | None:
         notes = self._calls.notes
 
-        def rank(slot: Slot) -> float:
-            late = slot.kind == "task" and notes.get(_timeout_key(slot)) and slot not in self._ended
-            return math.inf if late else float(notes.get(_rank_key(slot), math.inf))
+        def rank(number: int) -> float:
+            late = notes.get(f"timeout/{number}") and number not in self._ended
+            return math.inf if late else float(notes.get(f"rank/{number}", math.inf))
 
-        for slot, inner in self._ended.items() if len(self._open) > 1 else ():
+        for number, inner in self._ended.items() if len(self._open) > 1 else ():
             # A call that failed or was interrupted runs again, and must not hold up the others.
-            if rank(slot) == math.inf and _has_result(inner):
+            if rank(number) == math.inf and _has_result(inner):
                 self._ranks += 1
-                self._calls.note(_rank_key(slot), self._ranks)
+                self._calls.note(f"rank/{number}", self._ranks)
         first = min([*self._ended, *self._open], key=rank, default=None)
         return first if first in self._ended else None
-
-
-def _timeout_key(slot: Slot) -> str:
-    return f"timeout/{slot.number}"
-
-
-def _rank_key(slot: Slot) -> str:
-    """A RetryPolicy gives a call a new number, but keeps its place."""
-    return f"rank/{slot.name}/{slot.place}"
 
 
 def _has_result(future: Any) -> bool:

@@ -19,6 +19,7 @@ from caxton.langgraph._served.restarts import Restarts
 from caxton.langgraph._served.streaming import Streams
 from caxton.langgraph._served.timeline import Timeline
 from caxton.langgraph._served.visits import INVOCATION
+from caxton.langgraph._served.winners import Winners
 from caxton.langgraph.saver import CaxtonSaver
 from caxton.run.run import Run
 
@@ -44,6 +45,7 @@ class Turn:
         self._graph = graph.copy({"checkpointer": marking(saver, self._marks)})
         self._timeline, self._streams = Timeline(self._marks), Streams(run._live, request.stream)
         self._restarts, self._has_run = Restarts(run), has_run
+        self._winners = Winners(run._live)
         self._asking: dict[str, asyncio.Task[None]] = {}
 
     async def finish(self) -> Any:
@@ -103,7 +105,7 @@ class Turn:
     async def _pass(self, input: Any, config: RunnableConfig) -> tuple[Any, list[Interrupt[Any]]]:
         value, interrupts = None, {}
         with Execution(
-            self._marks, self._answers, self._timeline, self._streams, self._restarts
+            self._marks, self._answers, self._timeline, self._streams, self._restarts, self._winners
         ).entered():
             async for part in self._graph.astream(
                 input,
