@@ -2,6 +2,7 @@
 
 import asyncio
 from collections.abc import Awaitable, Callable
+from contextlib import nullcontext
 from typing import Any
 
 from caxton._engine.invocation import Invocation
@@ -168,10 +169,11 @@ async def _observe(live: Invocation, operation: Operation, meanwhile: Work | Non
         if remote:
             exchange.watch(operation.key, operation.kind, 1)
     try:
-        if meanwhile:
-            live.scheduler.advance(scope)
-            await meanwhile()
-        await live.suspend_caller(scope, waiter)
+        with nullcontext() if waiter.future else scope.activity.halting():
+            if meanwhile:
+                live.scheduler.advance(scope)
+                await meanwhile()
+            await live.suspend_caller(scope, waiter)
     finally:
         with live.lock:
             operation.waiters.remove(waiter)

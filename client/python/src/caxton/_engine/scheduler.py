@@ -184,7 +184,8 @@ class Scheduler:
                     self._wake_in(seconds)
                 elif seconds < math.inf:
                     break
-                return Stall.LOADING
+                # The code that blocks the loop may be waiting for the cluster.
+                return Stall.IDLE if scope.activity.halted_loops() else Stall.LOADING
             position = queue.position
             if scope.ticks and scope.ticks.replay_next(position):
                 continue

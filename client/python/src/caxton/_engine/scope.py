@@ -82,7 +82,8 @@ class Scope(KeySpace):
         super().__init__(owner.key + "/" if owner else "")
         self.history = history
         self.owner = owner
-        self.activity = Activity(lambda: on_quiet(self))
+        outer = owner.scope.activity if owner else None
+        self.activity: Activity = Activity(lambda: on_quiet(self), outer)
         # The steps, effects and values that have no outcome yet.
         self.running: set[Operation] = set()
         self.waiters: set[Waiter] = set()

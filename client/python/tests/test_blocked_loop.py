@@ -1,0 +1,127 @@
+"""Blocking calls work in async code too, although they hold up its event loop."""
+
+import asyncio
+import operator
+import threading
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+from langgraph.func import task
+from langgraph.types import interrupt
+from test_langgraph_nodes import fail_once
+from test_langgraph_serving import answer, parallel
+
+from caxton import current_run
+from caxton.langgraph import serve_graph
+
+EMPTY = {"items": []}
+
+
+def overtaken_payment(paid):
+    """Returns an async and a blocking payment. The first one ends while the loop is blocked."""
+    has_begun = asyncio.Event()
+
+    async def early(run):
+        timer = await run.start_sleep("short", 0.2)
+        has_begun.set()
+        await timer.result()
+        await run.effect("early", lambda _: paid.append("early"))
+
+    def late(run):
+        run.sync.sleep("long", 0.6)
+        run.sync.effect("late", lambda _: paid.append("late"))
+
+    return early, has_begun, late
+
+
+@pytest.mark.parametrize("width", [1, 2])
+@pytest.mark.parametrize("checkpointer", [None, False])
+def test_an_async_node_invokes_a_subgraph_beside_another_task(app, width, checkpointer):
+    early, has_begun, late = overtaken_payment(paid := [])
+    nodes = {"late": lambda _: late(current_run()), "other": lambda _: {"items": ["other"]}}
+    inner = parallel(**dict([*nodes.items()][:width])).compile(checkpointer=checkpointer)
+
+    async def buy(state):
+        job = asyncio.create_task(early(current_run()))
+        await has_begun.wait()
+        result = inner.invoke(EMPTY)
+        await job
+        return result
+
+    served = serve_graph(app, parallel(buy=buy).compile(), name="g")
+    with app.worker():
+        assert served.submit_sync(EMPTY).result_sync(15) == {"items": ["other"][: width - 1]}
+    assert paid == ["late", "early"]
+
+
+@pytest.mark.parametrize("stream", [None, "updates"])
+def test_a_subgraph_that_an_async_node_invokes_can_ask_and_call_tasks(app, stream):
+    paid = []
+
+    @task
+    def price():
+        current_run().say("Looking it up.")
+        return 7
+
+    def pay(state):
+        if interrupt(f"Pay {price().result()}?"):
+            current_run().sync.effect("pay", lambda _: paid.append(7))
+        return {"items": ["paid"]}
+
+    async def buy(state):
+        return parallel(pay=pay).compile().invoke(EMPTY)
+
+    options = {"stream": [stream]} if stream else {}
+    served = serve_graph(app, parallel(buy=buy).compile(), name="g", **options)
+    with app.worker():
+        answer(handle := served.submit_sync(EMPTY), "yes")
+        assert handle.result_sync(15) == {"items": ["paid"]}
+    assert paid == [7]
+
+
+def on_a_pool(work):
+    with ThreadPoolExecutor() as pool:
+        pool.submit(work).result()
+
+
+def on_a_thread(work):
+    (thread := threading.Thread(target=work)).start()
+    thread.join()
+
+
+@pytest.mark.parametrize("way", [operator.call, on_a_pool, on_a_thread])
+@pytest.mark.parametrize("is_nested", [False, True])
+def test_a_handler_blocks_its_loop_while_another_task_gets_an_outcome(app, way, is_nested):
+    paid, fail = [], fail_once(ConnectionError())
+
+    @app.task(backoff=0)
+    async def buy(run):
+        early, has_begun, late = overtaken_payment(paid)
+
+        async def block():
+            way(lambda: late(run))
+
+        job = asyncio.create_task(early(run))
+        await has_begun.wait()
+        await (run.step("outer", block) if is_nested else block())
+        await job
+        fail()
+
+    with app.worker():
+        buy.submit_sync().result_sync(15)
+    assert paid == ["late", "early"]
+
+
+def test_a_handler_blocks_its_loop_while_a_step_gets_an_outcome(app):
+    early, has_begun, late = overtaken_payment(paid := [])
+
+    @app.task()
+    async def buy(run):
+        job = await run.start_step("outer", early, run)
+        await has_begun.wait()
+        late(run)
+        await job.result()
+
+    with app.worker():
+        buy.submit_sync().result_sync(15)
+    assert paid == ["late", "early"]
