@@ -172,6 +172,48 @@ def test_a_call_that_is_slow_in_a_retry_does_not_delay_another(app, kind):
     assert paid == ["b"]
 
 
+@WAYS
+@pytest.mark.parametrize("shape", ["race", "gather", "shared"])
+def test_members_are_told_apart(app, shape, policy):
+    paid, fail, has_paid = [], fail_once(ConnectionError()), threading.Event()
+
+    async def buy(state):
+        token = await current_run().start_step("token", lambda: None)
+
+        async def offer(name, work):
+            await token.result()
+            return [await call("subgraph", name, work)]
+
+        async def hedged(name, work):
+            return [await first_of(call("subgraph", name, work))]
+
+        def both(name, work):
+            return asyncio.gather(call("subgraph", name, work), call("task", name + "2", work))
+
+        member = {"race": hedged, "gather": both, "shared": offer}[shape]
+        for rank, job in enumerate(as_completed([member("a", has_paid.wait), member("b", int)])):
+            await pay(paid, f"{rank}-{(await job)[0]}")
+            has_paid.set()
+        fail()
+
+    run_twice(app, buy, policy)
+    assert paid == ["0-b", "1-a"]
+
+
+def test_a_stop_member_is_not_taken_for_a_skipped_call(app):
+    paid, fail = [], fail_once(ConnectionError())
+
+    async def buy(state):
+        stop = asyncio.create_task(asyncio.Event().wait())
+        for name in "abcd"[bool(paid) :]:
+            await first_of(pay(paid, name), stop)
+            if name == "c":
+                fail()
+
+    run_twice(app, buy)
+    assert paid == [*"abcd"]
+
+
 def test_one_thread_reads_two_streams_again(app):
     def buy(state):
         saved = parallel(a=lambda _: EMPTY, b=lambda _: EMPTY).compile()

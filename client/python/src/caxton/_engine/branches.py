@@ -79,8 +79,9 @@ class Branch:
         self.has_called = False
         # The key of the task or subgraph whose node it is.
         self.unit = ""
-        # The key of the first operation, task or subgraph that it or a descendant has waited for.
-        self.first_wait = ""
+        # The first key that it or a descendant has waited for, and the first that is its own.
+        # Each is followed by that descendant's depth, so that nested tasks have different names.
+        self.first_wait = self.first_call = ""
         # When one of its jobs last ended, and how many of its timers have expired since.
         self._joined: tuple[float, int] = parent._joined if parent else (-math.inf, 0)
         # That of its place, if it is an asyncio task.
@@ -110,9 +111,12 @@ class Branch:
 
     @contextlib.contextmanager
     def waiting(self, wait: Wait) -> Iterator[None]:
-        for branch in self.lineage():
+        for depth, branch in enumerate(self.lineage()):
             branch._waits.add((wait, self))
-            branch.first_wait = branch.first_wait or wait.key
+            if not branch.first_call:
+                name = f"{wait.key} {depth}"
+                branch.first_wait = branch.first_wait or name
+                branch.first_call = name if branch in wait.branch.lineage() else ""
         try:
             yield
         except asyncio.CancelledError:

@@ -206,6 +206,7 @@ class NodeTimeouts:
             return
         wait = self._add(key, branch, rounds)
         wait.acts, wait.streams, waiter = True, streams, branch if streams else Branch(branch)
+        waiter.first_call = waiter.first_call or key
         with waiter.waiting(wait):
             yield waiter
         self.observed(key)

@@ -1,7 +1,7 @@
 """Gives a node's races the same winners when it runs again, once it has acted on them.
 
-A member is known by the first operation, task or subgraph that it waits for. Only the code that
-asks for the winner is delayed. Holding back the members would make their timeouts expire.
+A member is known by its first operation, task or subgraph. Only the code that asks for the winner
+is delayed. Holding back the members would make their timeouts expire.
 """
 
 import json
@@ -38,6 +38,8 @@ class _Row(NamedTuple):
     has_failed: bool = False
     # It was reported together with the previous winner.
     is_tie: bool = False
+    # The function of its asyncio task.
+    function: str = ""
 
 
 class Winners:
@@ -76,7 +78,7 @@ class Winners:
         for each, entry in list(entries.items()):
             is_own = each.startswith(node.prefix) and not entry.origin.scope_length
             if is_own and each not in round.keys and has_acted(self.live, each):
-                raise FinalFailure(_LOST.format(key, each, progress.lost))
+                raise FinalFailure(_LOST.format(key, each, progress.lost.split()[0]))
         progress.lost = ""
 
 
@@ -109,7 +111,8 @@ class Race:
                 return [*winners, *others]
         for number, member in enumerate(calls):
             seconds = round(time.monotonic() - _branch(member).begun, 3)
-            joined.append(_Row(self._name, _key(member), seconds, _has_failed(member), number > 0))
+            outcome = seconds, _has_failed(member), number > 0, _function(member)
+            joined.append(_Row(self._name, _key(member), *outcome))
         self._report(calls, joined)
         return [*calls, *others]
 
@@ -122,7 +125,8 @@ class Race:
         members = [*calls, *self._members.values(), *self._unknown]
         names = (recorded.get(_key(each)) or joined.get(_branch(each)) for each in members)
         self._name = next(filter(None, names), _key(calls[0]))
-        new = [key for key in self._members if key not in recorded and key not in joined]
+        keys = dict.fromkeys(filter(None, map(_key, members)))
+        new = [key for key in keys if key not in recorded and key not in joined]
         # A member that has not made its call yet connects this race with the next one too.
         joined.update(dict.fromkeys([*new, *map(_branch, members)], self._name))
         return [_Row(self._name, key) for key in new]
@@ -130,11 +134,12 @@ class Race:
     def _identify(self) -> None:
         unknown, self._unknown = self._unknown, []
         for member in unknown:
-            is_done = member.done()
-            if key := _key(member):
-                self._members[key] = member
-            elif not is_done and _branch(member):
+            if not (branch := _branch(member)):
+                continue
+            if not member.done() and not branch.first_call:
                 self._unknown.append(member)
+            elif (key := _key(member)) and self._members.setdefault(key, member) is not member:
+                self._progress.reported.add(key)  # Nothing tells the two apart.
 
     def _recorded(self) -> Iterator[list[_Row]]:
         results, progress = self._winners.results.get(self._name, []), self._progress
@@ -150,7 +155,8 @@ class Race:
             self._identify()
         if member := self._members.get(row.key):
             return bool(member.done())
-        return not self._unknown or row.key in self._progress.reported
+        may_come = any(_function(each) == row.function for each in self._unknown)
+        return not may_come or row.key in self._progress.reported
 
     async def _wait_for(self, result: list[_Row]) -> list[Any]:
         progress, begun, winners = self._progress, time.monotonic(), []
@@ -180,11 +186,19 @@ class Race:
 
 
 def _branch(member: Any) -> Any:
+    if children := getattr(member, "_children", None):
+        return _branch(children[0])  # It is a `gather`.
     return getattr(member, "_branch", None) or getattr(member, "branch", None)
 
 
 def _key(member: Any) -> str:
-    return getattr(_branch(member), "first_wait", "")
+    """Several members may first wait for one operation, so a member's own comes first."""
+    branch = _branch(member)
+    return str(branch.first_call or branch.first_wait) if branch else ""
+
+
+def _function(member: Any) -> str:
+    return str(path[-1][0]) if (path := _branch(member).path) else ""
 
 
 def _has_failed(member: Any) -> bool:
