@@ -12,9 +12,15 @@ from test_langgraph_nodes import fail_once
 from test_langgraph_serving import answer, parallel
 
 from caxton import current_run
+from caxton._engine import blocked_loops
 from caxton.langgraph import serve_graph
 
 EMPTY = {"items": []}
+
+
+@pytest.fixture(autouse=True)
+def impatient(monkeypatch):
+    monkeypatch.setattr(blocked_loops, "_SILENT_SECONDS", 0.3)
 
 
 def overtaken_payment(paid):
@@ -125,3 +131,44 @@ def test_a_handler_blocks_its_loop_while_a_step_gets_an_outcome(app):
     with app.worker():
         buy.submit_sync().result_sync(15)
     assert paid == ["late", "early"]
+
+
+@pytest.mark.parametrize("way", [operator.call, on_a_pool])
+def test_a_handler_blocks_its_loop_while_other_steps_finish(app, way):
+    paid, fail = [], fail_once(ConnectionError())
+
+    @app.task(backoff=0)
+    async def buy(run):
+        async def quote(number):
+            await asyncio.sleep(number / 200)
+            return number
+
+        for job in asyncio.as_completed([run.step(f"quote-{n}", quote, n) for n in range(6)]):
+            n = await job
+            way(lambda n=n: run.sync.effect(f"pay-{n}", lambda _: paid.append(n)))
+            if len(paid) == 3:
+                fail()
+
+    with app.worker():
+        buy.submit_sync().result_sync(30)
+    assert sorted(paid) == [*range(6)]
+
+
+def test_a_handler_waits_for_a_lock_that_a_paying_thread_holds(app):
+    paid, lock, is_locked = [], threading.Lock(), threading.Event()
+
+    def pay(run, name):
+        with lock:
+            is_locked.set()
+            run.sync.effect(name, lambda _: paid.append(name))
+
+    @app.task()
+    async def buy(run):
+        job = asyncio.get_running_loop().run_in_executor(None, pay, run, "first")
+        is_locked.wait()
+        pay(run, "second")
+        await job
+
+    with app.worker():
+        buy.submit_sync().result_sync(15)
+    assert paid == ["first", "second"]

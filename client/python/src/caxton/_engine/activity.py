@@ -7,15 +7,14 @@ import itertools
 import math
 import threading
 import time
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from collections.abc import Callable
 from contextvars import Context
 from typing import Any
 
 from caxton._engine.blocked import ThreadWatch, waits_only_for
 from caxton._engine.loop_hooks import Recorder, watch
 from caxton._engine.wake_order import ConditionWait
-from caxton._runtime import Job, Promise, io_loop, is_blocking, post
+from caxton._runtime import Job, Promise, is_blocking, post
 
 # A woken thread counts as active until it begins its next operation, ends or visibly waits.
 # Python cannot see every wait of a thread, so this has a limit.
@@ -29,7 +28,7 @@ _TIMERS_PRUNED_AT = 256
 class Activity:
     notified_last: ConditionWait | None = None
 
-    def __init__(self, on_quiet: Callable[[], None], outer: Activity | None = None) -> None:
+    def __init__(self, on_quiet: Callable[[], None]) -> None:
         # The callbacks of a step's code matter only once it has begun an operation.
         self.watched = False
         self.task_count = 0
@@ -47,8 +46,6 @@ class Activity:
         # The loops that have a probe queued, and whether a callback was queued behind it.
         self._probes: dict[Any, bool] = {}
         self._waking: set[asyncio.Future[None]] = set()
-        # The loops that any code of the run is blocking, each with the time from which that counts.
-        self._halts: list[tuple[object, float]] = outer._halts if outer else []
         self._timers: dict[Any, asyncio.AbstractEventLoop] = {}
         self._threads: set[int] = set()
         self._blocked: set[int] = set()
@@ -122,24 +119,6 @@ class Activity:
         self._active_until.pop(thread, None)
         self._probes.pop(asyncio._get_running_loop(), None)
 
-    @contextmanager
-    def halting(self, is_certain: bool = True) -> Iterator[None]:
-        """Enter this around a blocking wait. If that holds up a loop, nothing may wait for it."""
-        if not (loop := asyncio._get_running_loop()):
-            yield
-            return
-        # A library's short wait must not change what the code observes.
-        delay = 0 if is_certain else _THREAD_SECONDS
-        self._halts.append(halt := (loop, time.monotonic() + delay))
-        post(io_loop(), lambda: io_loop().call_later(delay, self._on_quiet, context=Context()))
-        try:
-            yield
-        finally:
-            self._halts.remove(halt)
-
-    def halted_loops(self) -> list[object]:
-        return [loop for loop, since in list(self._halts) if since <= time.monotonic()]
-
     def wake_thread(self, thread: int) -> None:
         self._active_until[thread] = math.inf
 
@@ -157,13 +136,11 @@ class Activity:
         """Returns 0 if the code is idle, and infinity if it will report that itself."""
         # The private loop of a blocking handler can stop before it has reported anything.
         busy = _THREAD_CHECK_SECONDS if self._threads else math.inf
-        for loop in (*self._probes, *map(asyncio.Future.get_loop, list(self._waking))):
-            if not loop.is_running():
-                continue
-            if not self._halts or loop not in self.halted_loops():
+        if self._waking and any(each.get_loop().is_running() for each in list(self._waking)):
+            return busy
+        for loop in list(self._probes):
+            if loop.is_running():
                 return busy
-            if not self._blocked:
-                return _THREAD_CHECK_SECONDS
         if self.conditions and any(map(self._is_notified, list(self.conditions))):
             return _THREAD_CHECK_SECONDS
         for thread, until in list(self._active_until.items()):

@@ -151,7 +151,7 @@ async def observe(
 
 
 async def _observe(live: Invocation, operation: Operation, meanwhile: Work | None) -> None:
-    scope, exchange = live.scope(), live.scheduler.exchange
+    scope, exchange, loops = live.scope(), live.scheduler.exchange, live.scheduler.blocked_loops
     remote = operation.kind not in LOCAL_KINDS
     with live.lock:
         live.check(scope)
@@ -166,21 +166,24 @@ async def _observe(live: Invocation, operation: Operation, meanwhile: Work | Non
             raise scope.exit()
         operation.racing = False
         operation.waiters.append(waiter := Waiter(scope))
+        if not waiter.future:
+            loops.callers[waiter] = operation
         if remote:
             exchange.watch(operation.key, operation.kind, 1)
     try:
-        with nullcontext() if waiter.future else scope.activity.halting():
+        with nullcontext() if waiter.future else loops.blocking(waiter):
             if meanwhile:
                 live.scheduler.advance(scope)
                 await meanwhile()
             await live.suspend_caller(scope, waiter)
     finally:
         with live.lock:
+            loops.callers.pop(waiter, None)
             operation.waiters.remove(waiter)
             if remote:
                 exchange.watch(operation.key, operation.kind, -1)
                 scope.note_wait()
-    if not operation.delivered:
+    if not (operation.delivered or waiter.is_early):
         if scope.returned or operation.replaced:
             raise HandlerExit("the handler or step has returned" if scope.returned else _REPLACED)
         exit = scope.exit()

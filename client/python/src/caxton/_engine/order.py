@@ -424,6 +424,13 @@ class DeliveryQueue(Generic[T]):
             self._end_wait()
         return False
 
+    def admit_early(self, ticket: T) -> None:
+        if ticket in self._held and not self.marker:
+            others = [each for each in self._held if each is not ticket]
+            self._held = [ticket]
+            self._admit(inserted=bool(self.missing()))
+            self._held = others
+
     def _admit(self, inserted: bool) -> None:
         held, self._held, self.marker = self._held, [], ""
         for ticket in held:

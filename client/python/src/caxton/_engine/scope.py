@@ -82,8 +82,7 @@ class Scope(KeySpace):
         super().__init__(owner.key + "/" if owner else "")
         self.history = history
         self.owner = owner
-        outer = owner.scope.activity if owner else None
-        self.activity: Activity = Activity(lambda: on_quiet(self), outer)
+        self.activity = Activity(lambda: on_quiet(self))
         # The steps, effects and values that have no outcome yet.
         self.running: set[Operation] = set()
         self.waiters: set[Waiter] = set()
@@ -221,6 +220,9 @@ class Operation(Ticket):
 
 class Waiter:
     """A task or thread of a scope's code that is inside an operation."""
+
+    # It has got its outcome before that was delivered; see `blocked_loops`.
+    is_early = False
 
     def __init__(self, scope: Scope) -> None:
         self._scope = scope

@@ -1,11 +1,9 @@
 """Orders the waits of a handler's threads, and reports the ones whose time is up."""
 
-import asyncio
 import queue
 import sys
 import threading
 from concurrent.futures import Future
-from contextlib import AbstractContextManager, nullcontext
 from functools import cache, wraps
 from typing import Any, cast
 
@@ -35,8 +33,7 @@ def watch_waits() -> None:
                 del owner.conditions[threading.get_ident()]
                 ordered.finish()
             return False
-        with _halting():
-            return plain_wait(condition, timeout)
+        return plain_wait(condition, timeout)
 
     @wraps(plain_wait)
     def wait(condition: threading.Condition, timeout: float | None = None) -> bool:
@@ -66,8 +63,7 @@ def watch_waits() -> None:
     @wraps(plain_join)
     def join(thread: threading.Thread, timeout: float | None = None) -> None:
         def longer(seconds: float | None) -> bool:
-            with _halting():
-                plain_join(thread, seconds)
+            plain_join(thread, seconds)
             return not thread.is_alive()
 
         if longer(timeout) or not timeout or not (activity := _handlers_activity()):
@@ -79,12 +75,6 @@ def watch_waits() -> None:
 
     threading.Condition.wait = wait  # type: ignore[method-assign, assignment]
     threading.Thread.join = join  # type: ignore[method-assign, assignment]
-
-
-def _halting() -> AbstractContextManager[object]:
-    """Async code may block its loop to wait for a thread that needs an outcome."""
-    activity = current_activity.get() if asyncio._get_running_loop() else None
-    return activity.halting(is_certain=False) if activity else nullcontext()
 
 
 def _handlers_activity() -> Watcher | None:

@@ -4,7 +4,7 @@ import sys
 import time
 from collections.abc import Awaitable, Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import ExitStack, contextmanager
+from contextlib import AbstractContextManager, ExitStack, contextmanager
 from functools import partial
 from typing import Any
 
@@ -178,6 +178,9 @@ class Execution:
         key, _ = self._begin_unit(slot, lifetime)
         lifetime.callback(self._failed_calls.observe, key)
         await self._timeouts.hold(key)
+
+    def blocking(self) -> AbstractContextManager[None]:
+        return self._live.scheduler.blocked_loops.blocking()
 
     def racing(self) -> Callable[[Any], Choose] | None:
         """A step or effect records the result of its own races."""

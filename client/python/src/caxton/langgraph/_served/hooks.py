@@ -26,7 +26,6 @@ from langgraph.errors import ParentCommand
 from langgraph.pregel import Pregel
 from langgraph.types import Command, interrupt
 
-from caxton._engine.loop_hooks import current_activity
 from caxton._engine.places import pass_on_variables, place
 from caxton._log import log
 from caxton._runtime import blocking, is_blocking
@@ -211,8 +210,8 @@ def _read_state(served: Host, plain: Any, graph: Any, config: Any, **options: An
 
 async def _enter_graph(served: Host, plain: Any, loop: Any) -> Any:
     with ExitStack() as lifetime:
-        if is_blocking() and (activity := current_activity.get()):
-            lifetime.enter_context(activity.halting(is_certain=True))
+        if is_blocking():
+            lifetime.enter_context(served.blocking())
         if loop._caxton_number is not None:
             await served.hold_subgraph(loop._caxton_number, lifetime)
         entered = await plain(loop)
