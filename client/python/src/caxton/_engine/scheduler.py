@@ -6,7 +6,6 @@ import threading
 import time
 
 from caxton._engine import markers, suspension
-from caxton._engine.blocked_loops import CHECK_SECONDS, BlockedLoops
 from caxton._engine.exchange import Exchange
 from caxton._engine.gridlock import POLL_SECONDS, gridlock
 from caxton._engine.history import History, is_settled
@@ -39,7 +38,6 @@ class Scheduler:
         self.lock = threading.RLock()
         self.root = Scope(history, self.advance)
         self.exchange = Exchange(journal, history, self.lock, self.learn)
-        self.blocked_loops = BlockedLoops()
         # The operations whose outcomes have not been delivered.
         self.operations: dict[str, Operation] = {}
         # Fails with the exception that ends the attempt.
@@ -175,16 +173,8 @@ class Scheduler:
             stalls.discard(Stall.IDLE)
             if self.drained and not (stalls or self.root.running) and self.root.is_idle(False):
                 self.drained.set(None)
-            if self.blocked_loops.callers:
-                self._serve_threads(stalls)
             if not self.exchange.in_flight:
                 self._communicate(stalls)
-
-    def _serve_threads(self, stalls: set[Stall]) -> None:
-        if self.blocked_loops.watch(self.root, bool(stalls) or self.exchange.has_items()):
-            self._wake_in(CHECK_SECONDS)
-        if stalls and not self.ended.done and self.blocked_loops.any():
-            self.blocked_loops.release_callers(Stall.BEHIND in stalls)
 
     def _deliver(self, scope: Scope) -> Stall:
         queue = scope.queue
@@ -253,8 +243,7 @@ class Scheduler:
             return
         if exchange.stall:
             self._wake_in(exchange.stall[1] - time.monotonic())
-        is_blocked = self.blocked_loops.any()
-        if has_items and not is_blocked and self.root.activity.active_for() == math.inf:
+        if has_items and self.root.activity.active_for() == math.inf:
             return  # The handler may start more in this turn.
         suspend, pin = (None, Pin.NOTHING) if stalls or failed or self.holds else self._terms()
         if (
@@ -264,7 +253,7 @@ class Scheduler:
         ):
             exchange.stale |= time.monotonic() >= self._asked + _UNNOTIFIED_SECONDS
             self._wake_in(_UNNOTIFIED_SECONDS)
-        listed = (is_blocked or not stalls) and (waiting or bool(suspend))
+        listed = not stalls and (waiting or bool(suspend))
         if has_items or gap or suspend or (listed and exchange.stale):
             self._asked = time.monotonic()
             start_io(self._send(exchange.take(listed, suspend), pin))

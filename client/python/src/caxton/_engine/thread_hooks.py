@@ -4,12 +4,15 @@ They inherit no context. Outside a handler's context, the wrappers only pass the
 """
 
 import asyncio
+import sys
 import threading
 from collections.abc import Callable
 from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import suppress
 from contextvars import Context, ContextVar, copy_context
 from functools import cache, partial, wraps
+from itertools import islice
+from traceback import walk_stack
 from typing import Any
 
 from caxton._engine.blocked import ThreadWatch
@@ -22,6 +25,7 @@ from caxton._runtime import Promise
 # Whether the calling job or thread has started further ones.
 has_branches: ContextVar[bool] = ContextVar("caxton_has_branches", default=False)
 submitter: ContextVar[Context | None] = ContextVar("caxton_submitter", default=None)
+_SUBMIT_FRAMES = 6
 
 
 def _enter_branch(function: object, branch: Branch) -> None:
@@ -30,6 +34,13 @@ def _enter_branch(function: object, branch: Branch) -> None:
     if isinstance(copied := getattr(run, "__self__", None), Context):
         with suppress(RuntimeError):  # Another thread is using it.
             copied.run(place.set, copied.get(place, START)._replace(branch=branch))
+
+
+def _is_pooling_in_node() -> bool:
+    """Whether a framework's node uses a pool itself, rather than through its event loop."""
+    frames = islice(walk_stack(sys._getframe(1)), _SUBMIT_FRAMES)
+    names = (frame.f_code.co_name for frame, _ in frames)
+    return bool(place.get().branch) and "_run_in_executor" not in names
 
 
 def starter() -> Context | None:
@@ -62,7 +73,8 @@ def watch_threads() -> None:
             return plain_submit(pool, function, *args, **options)
 
         site = call_site()
-        own = START if activity.in_call or asyncio._get_running_loop() else fork_thread()
+        is_async = asyncio._get_running_loop() and not _is_pooling_in_node()
+        own = START if activity.in_call or is_async else fork_thread()
         has_branches.set(has_branches.get() or not activity.in_call)
         if own.branch:
             _enter_branch(function, own.branch)

@@ -4,9 +4,10 @@ Programs have already imported these functions by name, so the function objects 
 """
 
 import asyncio
+import math
 import sys
 from collections import deque
-from collections.abc import Awaitable, Callable, Iterator
+from collections.abc import Awaitable, Callable, Iterable, Iterator
 from concurrent import futures
 from functools import cache, partial
 from types import FunctionType
@@ -73,8 +74,23 @@ def _wait_on_thread(
 
 async def _split(racing: Callable[[Any], Choose], done: set[Any], pending: set[Any]) -> Any:
     members = done | pending
-    winners = set(await racing(members)(done))
-    return (done, pending) if winners == done else (winners, members - winners)
+    winners = _Winners(await racing(members)(done))
+    return winners, members - winners
+
+
+class _Winners(set[Any]):
+    """Code that takes one member of a tie must get the same one in every pass."""
+
+    def __init__(self, members: Iterable[Any] = ()) -> None:
+        self._ranks = {member: rank for rank, member in enumerate(members)}
+        super().__init__(self._ranks)
+
+    def __iter__(self) -> Iterator[Any]:
+        return iter(sorted(super().__iter__(), key=lambda each: self._ranks.get(each, math.inf)))
+
+    def pop(self) -> Any:
+        self.remove(first := next(iter(self), None))
+        return first
 
 
 class _Order:

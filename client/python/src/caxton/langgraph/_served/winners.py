@@ -12,6 +12,7 @@ from typing import Any, NamedTuple
 
 from langgraph.errors import GraphBubbleUp
 
+from caxton._engine.branches import Branch
 from caxton._engine.invocation import Invocation
 from caxton._engine.markers import record_unordered
 from caxton._runtime import sleep
@@ -188,7 +189,8 @@ class Race:
 def _branch(member: Any) -> Any:
     if children := getattr(member, "_children", None):
         return _branch(children[0])  # It is a `gather`.
-    return getattr(member, "_branch", None) or getattr(member, "branch", None)
+    branch = getattr(member, "_branch", None) or getattr(member, "branch", None)
+    return branch if isinstance(branch, Branch) else None
 
 
 def _key(member: Any) -> str:
