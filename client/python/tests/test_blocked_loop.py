@@ -172,3 +172,50 @@ def test_a_handler_waits_for_a_lock_that_a_paying_thread_holds(app):
     with app.worker():
         buy.submit_sync().result_sync(15)
     assert paid == ["first", "second"]
+
+
+def test_a_blocking_timer_does_not_overtake_a_thread_in_a_replay(app):
+    paid, fail = [], fail_once(ConnectionError())
+
+    @app.task(backoff=0)
+    async def buy(run):
+        quotes = []
+
+        def ask():
+            run.sync.step("search", int)
+            quotes.append(run.sync.step("quote", lambda: "primary"))
+
+        async def decide():
+            run.sync.sleep("deadline", 2)
+            payee = quotes[0] if quotes else "fallback"
+            await run.effect(payee, lambda _: paid.append(payee))
+
+        await asyncio.gather(asyncio.to_thread(ask), decide())
+        fail()
+
+    with app.worker():
+        buy.submit_sync().result_sync(30)
+    assert paid == ["primary"]
+
+
+def test_a_signal_that_came_ahead_of_its_turn_is_not_carried_over(app):
+    seen = []
+
+    @app.task()
+    async def inbox(run, count: int):
+        if count == 2:
+            return None
+        timer = await run.start_sleep("short", 0.1)
+        job = asyncio.ensure_future(timer.result())
+        await run.step("begin", int)
+        run.sync.sleep("long", 0.4)
+        seen.append(run.sync.signal("message"))
+        job.cancel()
+        return run.continue_as_new(count + 1)
+
+    handle = inbox.submit_sync(0)
+    for message in "ab":
+        handle.signal_sync("message", message)
+    with app.worker():
+        handle.result_sync(15)
+    assert seen == ["a", "b"]

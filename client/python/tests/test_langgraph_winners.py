@@ -21,6 +21,7 @@ from test_langgraph_serving import answer, parallel
 from test_langgraph_timeouts import SECONDS
 
 from caxton import RunFailed, current_run
+from caxton._engine import blocked_loops
 from caxton.langgraph import serve_graph
 from caxton.langgraph._served import winners
 
@@ -200,6 +201,23 @@ def test_members_are_told_apart(app, shape, policy):
     assert paid == ["0-b", "1-a"]
 
 
+@WAYS
+def test_a_tie_keeps_its_order(app, policy):
+    orders, fail = [], fail_once(ConnectionError())
+
+    def buy(state):
+        graph = parallel(echo=lambda _: EMPTY).compile()
+        with ContextThreadPoolExecutor() as pool:
+            jobs = [pool.submit(graph.invoke, {"items": [number]}) for number in range(8)]
+        done, _ = futures.wait(jobs, return_when=futures.FIRST_COMPLETED)
+        orders.append([jobs.index(done.pop()) for _ in jobs])
+        current_run().sync.effect("best", lambda _: None)
+        fail()
+
+    run_twice(app, buy, policy)
+    assert orders == [orders[0]] * 2
+
+
 def test_a_stop_member_is_not_taken_for_a_skipped_call(app):
     paid, fail = [], fail_once(ConnectionError())
 
@@ -229,10 +247,11 @@ def test_one_thread_reads_two_streams_again(app):
 
 @WAYS
 @pytest.mark.parametrize(
-    "seed", [9, 10, 11, *(pytest.param(n, marks=pytest.mark.long) for n in range(12, 72))]
+    "seed", [8, 9, 10, 11, *(pytest.param(n, marks=pytest.mark.long) for n in range(12, 72))]
 )
-def test_generated_races_report_the_same_order(app, seed, policy):
+def test_generated_races_report_the_same_order(app, monkeypatch, seed, policy):
     print(f"seed {seed}")
+    monkeypatch.setattr(blocked_loops, "_SILENT_SECONDS", SECONDS)
     rng, passes, fail = random.Random(seed), [], fail_once(ConnectionError())
     kinds = [rng.choice(["effect", "task", "subgraph"]) for _ in range(rng.randint(2, 7))]
     style = ["as_completed", "window", "threads"][seed % 3]
@@ -256,7 +275,7 @@ def test_generated_races_report_the_same_order(app, seed, policy):
             while queued and len(running) < width:
                 running.add(asyncio.create_task(queued.pop()))
             done, running = await asyncio.wait(running, return_when=asyncio.FIRST_COMPLETED)
-            seen.append(sorted(job.result() for job in done))
+            seen.append([job.result() for job in done])
         await pay([], "best")
         fail()
 
@@ -273,9 +292,13 @@ def test_generated_races_report_the_same_order(app, seed, policy):
             seen += [] if uses_wait else [job.result() for job in futures.as_completed(running)]
             while uses_wait and running:
                 done, running = futures.wait(running, return_when=futures.FIRST_COMPLETED)
-                seen.append(sorted(job.result() for job in done))
+                seen.append([done.pop().result() for _ in range(len(done))])
         current_run().sync.effect("best", lambda _: None)
         fail()
 
-    run_twice(app, buy_on_threads if style == "threads" else buy, policy)
+    async def buy_on_loop(state):
+        buy_on_threads(state)
+
+    on_threads = buy_on_loop if seed % 2 else buy_on_threads
+    run_twice(app, on_threads if style == "threads" else buy, policy)
     assert passes == [passes[0]] * 2

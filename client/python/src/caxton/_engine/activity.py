@@ -135,12 +135,15 @@ class Activity:
     def active_for(self) -> float:
         """Returns 0 if the code is idle, and infinity if it will report that itself."""
         # The private loop of a blocking handler can stop before it has reported anything.
-        busy = _THREAD_CHECK_SECONDS if self._threads else math.inf
-        if self._waking and any(each.get_loop().is_running() for each in list(self._waking)):
-            return busy
-        for loop in list(self._probes):
-            if loop.is_running():
-                return busy
+        if (self._waking or self._probes) and self.busy_loops():
+            return _THREAD_CHECK_SECONDS if self._threads else math.inf
+        return self.threads_active_for()
+
+    def busy_loops(self) -> list[asyncio.AbstractEventLoop]:
+        loops = *(each.get_loop() for each in list(self._waking)), *self._probes
+        return [loop for loop in loops if loop.is_running()]
+
+    def threads_active_for(self) -> float:
         if self.conditions and any(map(self._is_notified, list(self.conditions))):
             return _THREAD_CHECK_SECONDS
         for thread, until in list(self._active_until.items()):

@@ -104,7 +104,7 @@ class _ChildScheduler(Scheduler):
             if not written.done:
                 raise self.root.exit()
 
-    def _communicate(self, stalls: set[Stall]) -> None:
+    def _communicate(self, stalls: set[Stall], is_stuck: bool) -> None:
         if self.exchange.is_waiting():
             # The cluster keeps one list of waits for each run, which belongs to the parent.
             self.close(FinalFailure(_WAITED))

@@ -41,7 +41,7 @@ def start_local(live: Invocation, operation: Operation, work: Work) -> None:
     _register(live, operation)
     # The operation's own task is not part of the handler's code.
     token = current_activity.set(None)
-    spawn(_perform(live, operation, work))
+    operation.job = spawn(_perform(live, operation, work))
     current_activity.reset(token)
 
 
@@ -171,7 +171,7 @@ async def _observe(live: Invocation, operation: Operation, meanwhile: Work | Non
         if remote:
             exchange.watch(operation.key, operation.kind, 1)
     try:
-        with nullcontext() if waiter.future else loops.blocking(waiter):
+        with nullcontext() if waiter.future else loops.blocking():
             if meanwhile:
                 live.scheduler.advance(scope)
                 await meanwhile()

@@ -112,6 +112,8 @@ class DeliveryQueue(Generic[T]):
         self.position = 0
         # A wait that new code has added can take a signal beyond the position.
         self.last_signal = 0
+        # The last outcome that a blocking caller has got ahead of its turn.
+        self._early = 0
         self._behind_since, self._queued, self._contended = 0.0, False, False
 
         self.reacting = not prefix
@@ -132,7 +134,7 @@ class DeliveryQueue(Generic[T]):
             self.passed.discard(ticket.key)
         lag = 0 if self.reacting else 1 + int(1000 * (time.monotonic() - self._since))
         ticket.origin = pb.Origin(
-            turn=self.position + 1 if expected else 0,
+            turn=max(self.position, self._early) + 1 if expected else 0,
             scope_length=len(self._prefix),
             lag_millis=min(lag, 1 << 30),
         )
@@ -423,6 +425,15 @@ class DeliveryQueue(Generic[T]):
             heapq.heappop(self._deferred)
             self._end_wait()
         return False
+
+    def head(self) -> T | None:
+        return self._heap[0][2] if self._heap else None
+
+    def take_early(self, ticket: T) -> None:
+        """It keeps its place, and is delivered again there."""
+        self._early = max(self._early, ticket.number or 0)
+        if ticket.kind == pb.ENTRY_KIND_SIGNAL:
+            self.last_signal = max(self.last_signal, self._early)
 
     def admit_early(self, ticket: T) -> None:
         if ticket in self._held and not self.marker:

@@ -85,6 +85,7 @@ async def write(live: Invocation, operation: Operation, item: Message) -> Messag
     if not item.HasField("end"):
         item.origin.CopyFrom(operation.origin)
     live.scheduler.hold(1)
+    operation.is_writing = True
     try:
         if item.HasField("begin"):
             await live.journal.held
@@ -100,6 +101,7 @@ async def write(live: Invocation, operation: Operation, item: Message) -> Messag
         last = item.HasField("step")
         return result
     finally:
+        operation.is_writing = False
         # A step ends next, and advances the scheduler then.
         live.scheduler.release(1, advance=not last)
 

@@ -6,6 +6,7 @@ import threading
 import time
 
 from caxton._engine import markers, suspension
+from caxton._engine.blocked_loops import CHECK_SECONDS, BlockedLoops
 from caxton._engine.exchange import Exchange
 from caxton._engine.gridlock import POLL_SECONDS, gridlock
 from caxton._engine.history import History, is_settled
@@ -40,6 +41,7 @@ class Scheduler:
         self.exchange = Exchange(journal, history, self.lock, self.learn)
         # The operations whose outcomes have not been delivered.
         self.operations: dict[str, Operation] = {}
+        self.blocked_loops = BlockedLoops(self.operations)
         # Fails with the exception that ends the attempt.
         self.ended: Promise[None] = Promise()
         self.closed: Promise[None] = Promise()
@@ -169,12 +171,32 @@ class Scheduler:
             if not self.writes:
                 # The missing numbers belong to outcomes that have been replaced.
                 self._history.complete_through(self.exchange.through)
-            stalls = set(map(self._deliver, list(self._unsettled)))
-            stalls.discard(Stall.IDLE)
+            scopes = {scope: self._deliver(scope) for scope in list(self._unsettled)}
+            stalls = set(scopes.values()) - {Stall.IDLE}
             if self.drained and not (stalls or self.root.running) and self.root.is_idle(False):
                 self.drained.set(None)
+            is_stuck = self._pass_blocked_loops(scopes, bool(stalls))
             if not self.exchange.in_flight:
-                self._communicate(stalls)
+                self._communicate(stalls, is_stuck)
+
+    def _pass_blocked_loops(self, scopes: dict[Scope, Stall], is_stalled: bool) -> bool:
+        """Returns whether the code blocks a loop, and nothing else holds up a delivery."""
+        blocked = self.blocked_loops
+        # A framework's threads also wait for their writes outside of operations.
+        has_threads = blocked.callers or self.root.framework
+        is_held_up = has_threads and (is_stalled or self.exchange.has_items())
+        if is_held_up and self.root.activity.tasks:
+            blocked.watch(self.root)
+            self._wake_in(CHECK_SECONDS)
+        if not (loops := blocked.loops(self.root)):
+            return False
+        stalled = {scope: stall for scope, stall in scopes.items() if stall is not Stall.IDLE}
+        stuck = [
+            s for s, stall in stalled.items() if blocked.is_stuck(s, stall, loops, self.writes)
+        ]
+        for scope in () if self.ended.done else stuck:
+            blocked.release_caller(scope)
+        return len(stuck) == len(stalled)
 
     def _deliver(self, scope: Scope) -> Stall:
         queue = scope.queue
@@ -219,7 +241,7 @@ class Scheduler:
             self.ended.fail(RetryAfter(delay, problem, charged=False))
             scope.wake_all()
 
-    def _communicate(self, stalls: set[Stall]) -> None:
+    def _communicate(self, stalls: set[Stall], is_stuck: bool) -> None:
         exchange, failed = self.exchange, self.ended.done
         # The queue must not be created before the history has been loaded.
         if self.operations and not failed and (marker := self.root.queue.marker):
@@ -243,7 +265,7 @@ class Scheduler:
             return
         if exchange.stall:
             self._wake_in(exchange.stall[1] - time.monotonic())
-        if has_items and self.root.activity.active_for() == math.inf:
+        if has_items and not is_stuck and self.root.activity.active_for() == math.inf:
             return  # The handler may start more in this turn.
         suspend, pin = (None, Pin.NOTHING) if stalls or failed or self.holds else self._terms()
         if (
@@ -253,7 +275,7 @@ class Scheduler:
         ):
             exchange.stale |= time.monotonic() >= self._asked + _UNNOTIFIED_SECONDS
             self._wake_in(_UNNOTIFIED_SECONDS)
-        listed = not stalls and (waiting or bool(suspend))
+        listed = (is_stuck or not stalls) and (waiting or bool(suspend))
         if has_items or gap or suspend or (listed and exchange.stale):
             self._asked = time.monotonic()
             start_io(self._send(exchange.take(listed, suspend), pin))

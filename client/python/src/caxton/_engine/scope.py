@@ -18,7 +18,7 @@ from caxton._engine.keys import KeySpace
 from caxton._engine.order import DeliveryQueue, Ticket
 from caxton._engine.ticks import Ticks
 from caxton._protocol import pb
-from caxton._runtime import Promise, is_blocking
+from caxton._runtime import Job, Promise, is_blocking
 from caxton._runtime.lazy import lazy
 from caxton.charge import Charge
 from caxton.errors import HandlerExit, OperationFailed
@@ -154,6 +154,9 @@ class Operation(Ticket):
     # The try that is running, and an effect's EffectCall for it.
     inner: Scope | None = None
     call: object = None
+    # The task or thread that performs it, unless its caller does.
+    job: Job[None] | None = None
+    is_writing = False
     # Makes a framework's notes durable before the call.
     save_notes: Callable[[], Awaitable[None]] | None = None
     # The same operation in a framework's earlier round, if that had not finished.
