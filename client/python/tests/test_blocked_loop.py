@@ -3,6 +3,7 @@
 import asyncio
 import operator
 import threading
+import time
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -154,24 +155,28 @@ def test_a_handler_blocks_its_loop_while_other_steps_finish(app, way):
     assert sorted(paid) == [*range(6)]
 
 
-def test_a_handler_waits_for_a_lock_that_a_paying_thread_holds(app):
-    paid, lock, is_locked = [], threading.Lock(), threading.Event()
-
-    def pay(run, name):
-        with lock:
-            is_locked.set()
-            run.sync.effect(name, lambda _: paid.append(name))
+def test_a_slow_call_on_the_loop_changes_no_order(app):
+    seen = []
 
     @app.task()
     async def buy(run):
-        job = asyncio.get_running_loop().run_in_executor(None, pay, run, "first")
-        is_locked.wait()
-        pay(run, "second")
-        await job
+        async def ask():
+            await run.sleep("supplier", 0.2)
+            seen.append("supplier")
+
+        async def report():
+            await run.step("begin", int)
+            time.sleep(2)
+
+        def give_up():
+            run.sync.sleep("deadline", 1)
+            seen.append("deadline")
+
+        await asyncio.gather(ask(), report(), asyncio.to_thread(give_up))
 
     with app.worker():
         buy.submit_sync().result_sync(15)
-    assert paid == ["first", "second"]
+    assert seen == ["supplier", "deadline"]
 
 
 def test_a_blocking_timer_does_not_overtake_a_thread_in_a_replay(app):

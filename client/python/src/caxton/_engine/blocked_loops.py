@@ -5,6 +5,7 @@ loop cannot react, so blocking callers then pass them, but keep their order amon
 """
 
 import asyncio
+import sys
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -14,7 +15,7 @@ from caxton._engine.order import Stall
 from caxton._engine.scope import Operation, Scope, Waiter
 from caxton._runtime import post
 
-# If a task waits for another thread or for a lock, only the silence of its loop shows that.
+# If a task waits for another thread, only the silence of its loop shows that.
 _SILENT_SECONDS = 4
 CHECK_SECONDS = 0.5
 Loop = asyncio.AbstractEventLoop
@@ -59,6 +60,7 @@ class BlockedLoops:
             loop
             for loop, since in list(self._unanswered.items())
             if since + _SILENT_SECONDS < time.monotonic()
+            and _waits_for_thread(loop)
             and self._is_own(root, asyncio.current_task(loop))
         ]
 
@@ -98,3 +100,9 @@ class BlockedLoops:
         else:
             for operation in own.values():
                 scope.queue.admit_early(operation)
+
+
+def _waits_for_thread(loop: Loop) -> bool:
+    """Any other slow call ends by itself, and passing it would only change the order."""
+    frame = sys._current_frames().get(getattr(loop, "_thread_id", 0))
+    return bool(frame and frame.f_globals.get("__name__") == "threading")
