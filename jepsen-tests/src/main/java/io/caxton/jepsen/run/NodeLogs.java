@@ -78,7 +78,8 @@ final class NodeLogs {
    * Two streams of one leader, the old one of a connection that was just given up and the new one,
    * meet at a follower's log: Ratis refuses the later one, and the leader sends it again. A node
    * that was told to stop refuses what still arrives. And a snapshot is refused while an earlier
-   * one is being installed, or while the log still writes: the leader offers it again.
+   * one is being installed, or while the log still writes: the leader offers it again. Ratis also
+   * fails to reply to a record that is applied during a step-down, but the node needs no reply.
    */
   private static boolean isHarmless(String line, String next) {
     return (line.contains("Failed appendEntries*")
@@ -86,6 +87,8 @@ final class NodeLogs {
                 || next.endsWith("current state is CLOSING")
                 || next.endsWith("SegmentedRaftLog is expected to be opened but it is CLOSED")
                 || next.endsWith("current state is CLOSED")))
+        || (line.contains("applying txn index=")
+            && next.matches(".*IllegalStateException: available = -\\d+ < 0"))
         || (line.contains("installSnapshot failed")
             && (next.endsWith("IllegalStateException: an earlier snapshot is still being installed")
                 || next.endsWith(

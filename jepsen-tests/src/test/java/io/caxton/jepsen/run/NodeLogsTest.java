@@ -102,6 +102,17 @@ class NodeLogsTest {
   }
 
   @Test
+  void shouldAcceptALostReplyButNoOtherFailureOfAnApply() throws IOException {
+    String error = AT + "ERROR [n2] o.a.r.s.i.StateMachineUpdater - n2: applying txn index=80";
+    String cause = "java.util.concurrent.CompletionException: java.lang.IllegalStateException: ";
+    says(error, cause + "available = -2 < 0");
+    assertThat(check("pause").answer()).isEqualTo(Verdict.Answer.VALID);
+
+    says(error, cause + "something else");
+    assertThat(check("pause").answer()).isEqualTo(Verdict.Answer.INVALID);
+  }
+
+  @Test
   void shouldTakeWhatAStoppingNodeRefuses() throws IOException {
     says(
         AT + "ERROR [grpc-0] o.a.r.s.RaftServer$Division - n1: Failed appendEntries* n3->n1#2024",

@@ -225,6 +225,9 @@ final class RatisStateMachine extends BaseStateMachine {
       }
       taker.recordApplied(at);
       updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
+      if (transaction.getStateMachineContext() instanceof Submission submission) {
+        submission.markApplied();
+      }
       return APPLIED;
     } catch (Throwable e) {
       halt.halt("the log entry at " + at + " could not be applied", e);

@@ -7,10 +7,12 @@ import static org.awaitility.Awaitility.await;
 import io.caxton.server.consensus.ConsensusStatus;
 import io.caxton.server.consensus.NotAppendedException;
 import io.caxton.server.consensus.OutcomeUnknownException;
+import io.caxton.server.consensus.Proposal;
 import io.caxton.server.ratis.submit.Submission;
 import io.caxton.v1.Command;
 import io.caxton.v1.PutRouteRequest;
 import io.caxton.v1.Record;
+import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +24,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.ratis.util.ResourceSemaphore;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -164,6 +168,51 @@ class RatisConsensusTest {
       assertThat(full.consensus.gauges().get("raft_leaderships_given_up").getAsLong()).isEqualTo(1);
       assertThat(full.halts).isEmpty();
     }
+  }
+
+  /** A proposal without an outcome would occupy one of the proposer's few slots forever. */
+  @Test
+  void shouldAnswerARecordThatIsAppliedWhileTheLeaderStepsDown() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 1).start()) {
+      // given that Ratis closes its limits, as a step-down does, during the apply
+      TestCluster.Node leader = cluster.leader();
+      long term = leader.consensus.status().term();
+      ResourceSemaphore.Group limits = requestLimits(cluster.leaderDivision());
+      Thread proposer = Thread.currentThread();
+      Proposal proposal =
+          new Proposal() {
+            @Override
+            public Record record() {
+              if (!Thread.currentThread().equals(proposer)) {
+                limits.close();
+              }
+              return TestCluster.record(1);
+            }
+
+            @Override
+            public long term() {
+              return term;
+            }
+          };
+
+      // when
+      leader.consensus.propose(proposal).get(10, TimeUnit.SECONDS);
+
+      // then
+      assertThat(limits.isClosed()).isTrue();
+      assertThat(leader.state.ticks()).containsExactly(1L);
+    }
+  }
+
+  private static ResourceSemaphore.Group requestLimits(Object division) throws Exception {
+    Object owner = division;
+    for (String name : "role leaderState pendingRequests pendingRequests resource".split(" ", -1)) {
+      Field field = owner.getClass().getDeclaredField(name);
+      field.setAccessible(true);
+      owner = field.get(owner);
+      owner = owner instanceof AtomicReference<?> reference ? reference.get() : owner;
+    }
+    return (ResourceSemaphore.Group) owner;
   }
 
   private static Record recordOfBytes(int bytes) {

@@ -2,6 +2,7 @@ package io.caxton.server.ratis.submit;
 
 import io.caxton.server.consensus.Proposal;
 import io.caxton.server.ratis.disk.EntryHead;
+import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
@@ -16,6 +17,7 @@ public final class Submission implements Message {
 
   private final Proposal proposal;
   private final ByteString content;
+  private final CompletableFuture<Void> outcome = new CompletableFuture<>();
   private volatile boolean appendReached;
 
   Submission(Proposal proposal) {
@@ -41,6 +43,15 @@ public final class Submission implements Message {
   /** Until this is true the record is in no log; from then on nobody can tell without the log. */
   boolean appendReached() {
     return appendReached;
+  }
+
+  /** Ratis can lose its own reply if the leader steps down while it applies the record. */
+  public void markApplied() {
+    outcome.complete(null);
+  }
+
+  CompletableFuture<Void> outcome() {
+    return outcome;
   }
 
   @Override

@@ -99,27 +99,21 @@ public final class Submitter {
     } catch (IOException | RuntimeException e) {
       return CompletableFuture.failedFuture(Failures.of(submission, e));
     }
-    CompletableFuture<Void> outcome = new CompletableFuture<>();
-    reply.whenComplete(
-        Fatal.guard((answer, thrown) -> complete(outcome, submission, answer, thrown)));
-    return outcome;
+    submission.outcome().thenRun(applied::incrementAndGet);
+    reply.whenComplete(Fatal.guard((answer, thrown) -> complete(submission, answer, thrown)));
+    return submission.outcome();
   }
 
   /** Ratis fails in three ways: it throws, the future fails, or the reply carries an exception. */
-  private void complete(
-      CompletableFuture<Void> outcome,
-      Submission submission,
-      RaftClientReply answer,
-      Throwable thrown) {
+  private void complete(Submission submission, RaftClientReply answer, Throwable thrown) {
     Throwable failure = thrown != null ? thrown : answer.getException();
     if (failure == null) {
-      applied.incrementAndGet();
-      outcome.complete(null);
+      submission.markApplied();
     } else {
       if (Failures.isOfTheLeader(failure)) {
         refusedNanos = System.nanoTime();
       }
-      outcome.completeExceptionally(Failures.of(submission, failure));
+      submission.outcome().completeExceptionally(Failures.of(submission, failure));
     }
   }
 }
