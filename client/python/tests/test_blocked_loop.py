@@ -224,3 +224,83 @@ def test_a_signal_that_came_ahead_of_its_turn_is_not_carried_over(app):
     with app.worker():
         handle.result_sync(15)
     assert seen == ["a", "b"]
+
+
+def quote_or_fallback(run, paid, reaction=0):
+    """A task gets a quote before a thread's deadline, so the thread must always pay for that."""
+    quotes = []
+
+    async def ask():
+        await run.sleep("supplier", 0.4)
+        time.sleep(reaction)
+        quotes.append("primary")
+
+    def decide():
+        run.sync.sleep("deadline", 1.2)
+        payee = quotes[0] if quotes else "fallback"
+        run.sync.effect(payee, lambda _: paid.append(payee))
+
+    return asyncio.gather(ask(), asyncio.to_thread(decide))
+
+
+@pytest.mark.parametrize("way", [operator.call, on_a_pool, on_a_thread])
+@pytest.mark.parametrize("uses_run", [False, True])
+def test_a_step_that_blocks_the_loop_changes_no_order_outside_it(app, way, uses_run):
+    paid, fail = [], fail_once(ConnectionError())
+
+    @app.task(backoff=0)
+    async def buy(run):
+        def render():
+            run.sync.step("render", time.sleep, 2.5) if uses_run else time.sleep(2.5)
+
+        async def report():
+            await asyncio.sleep(0.15)
+            way(render)
+
+        await asyncio.gather(quote_or_fallback(run, paid), run.step("report", report))
+        fail()
+
+    with app.worker():
+        buy.submit_sync().result_sync(30)
+    assert paid == ["primary"]
+
+
+@pytest.mark.parametrize("width", [1, 2])
+@pytest.mark.parametrize("uses_run", [False, True])
+def test_a_subgraph_that_blocks_the_loop_changes_no_order_in_another_node(app, width, uses_run):
+    paid, fail = [], fail_once(ConnectionError())
+
+    def render(state):
+        current_run().sync.step("render", time.sleep, 2.5) if uses_run else time.sleep(2.5)
+
+    inner = parallel(**{f"render{n}": render for n in range(width)}).compile()
+
+    async def report(state):
+        await asyncio.sleep(0.2)
+        return inner.invoke(EMPTY)
+
+    async def buy(state):
+        await quote_or_fallback(current_run(), paid)
+        await asyncio.sleep(0.5)
+        fail()
+
+    served = serve_graph(app, parallel(buy=buy, report=report).compile(), name="g")
+    with app.worker():
+        served.submit_sync(EMPTY).result_sync(30)
+    assert paid == ["primary"]
+
+
+def test_a_paused_blocking_stream_changes_no_order(app):
+    paid, fail = [], fail_once(ConnectionError())
+    inner = parallel(search=lambda _: {"items": ["found"]}).compile()
+
+    async def buy(state):
+        for number, _ in enumerate(inner.stream(EMPTY, stream_mode="values")):
+            if not number:
+                await quote_or_fallback(current_run(), paid, reaction=0.02)
+                fail()
+
+    served = serve_graph(app, parallel(buy=buy).compile(), name="g")
+    with app.worker():
+        served.submit_sync(EMPTY).result_sync(30)
+    assert paid == ["primary"]

@@ -302,3 +302,47 @@ def test_generated_races_report_the_same_order(app, monkeypatch, seed, policy):
     on_threads = buy_on_loop if seed % 2 else buy_on_threads
     run_twice(app, on_threads if style == "threads" else buy, policy)
     assert passes == [passes[0]] * 2
+
+
+def test_an_async_node_waits_for_the_winner_of_its_pool_to_reach_its_last_step(app, monkeypatch):
+    monkeypatch.setattr(blocked_loops, "_SILENT_SECONDS", 0.3)
+    paid, rounds, fail = [], [], fail_once(ConnectionError())
+
+    async def buy(state):
+        rounds.append(run := current_run())
+
+        def ann():
+            run.sync.step("ann-begins", int)
+            time.sleep(2 if rounds[1:] else 0)
+            return run.sync.step("ann-ends", lambda: "ann")
+
+        def bob():
+            run.sync.step("bob-begins", int)
+            time.sleep(0 if rounds[1:] else 3)
+            return "bob"
+
+        with futures.ThreadPoolExecutor() as pool:
+            jobs = [pool.submit(ann), pool.submit(bob)]
+            winner = futures.wait(jobs, return_when=futures.FIRST_COMPLETED).done.pop().result()
+            await run.effect(winner, lambda _: paid.append(winner))
+        fail()
+
+    run_twice(app, buy)
+    assert paid == ["ann"]
+
+
+def test_the_losers_of_a_race_keep_their_order_under_a_task_factory(app):
+    losers = []
+
+    async def race(state):
+        loop = asyncio.get_running_loop()
+        loop.set_task_factory(lambda loop, job, **options: asyncio.Task(job, loop=loop, **options))
+        try:
+            jobs = [asyncio.create_task(asyncio.sleep(n and 0.5, n)) for n in range(12)]
+            _, pending = await asyncio.wait(jobs, return_when=asyncio.FIRST_COMPLETED)
+            losers.extend([await each for each in pending])
+        finally:
+            loop.set_task_factory(None)
+
+    run_twice(app, race)
+    assert losers == [*range(1, 12)]

@@ -188,14 +188,15 @@ class Scheduler:
         if is_held_up and self.root.activity.tasks:
             blocked.watch(self.root)
             self._wake_in(CHECK_SECONDS)
-        if not (loops := blocked.loops(self.root)):
+        if not (blockers := blocked.blockers(self.root)):
             return False
+        loops = [each.loop for each in blockers]
         stalled = {scope: stall for scope, stall in scopes.items() if stall is not Stall.IDLE}
         stuck = [
             s for s, stall in stalled.items() if blocked.is_stuck(s, stall, loops, self.writes)
         ]
         for scope in () if self.ended.done else stuck:
-            blocked.release_caller(scope)
+            blocked.release_caller(scope, blockers)
         return len(stuck) == len(stalled)
 
     def _deliver(self, scope: Scope) -> Stall:

@@ -6,6 +6,8 @@ They inherit no context. Outside a handler's context, the wrappers only pass the
 import asyncio
 import sys
 import threading
+import time
+import weakref
 from collections.abc import Callable
 from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import suppress
@@ -26,6 +28,15 @@ from caxton._runtime import Promise
 has_branches: ContextVar[bool] = ContextVar("caxton_has_branches", default=False)
 submitter: ContextVar[Context | None] = ContextVar("caxton_submitter", default=None)
 _SUBMIT_FRAMES = 6
+# The tasks that may block until some code ends, each with the time at which it started that code.
+Joiners = tuple[tuple[Callable[[], object], float], ...]
+
+
+def joiners(begun: float, is_awaited: bool = False) -> Joiners:
+    """Returns them for code that the caller starts. Its own blocking call begins at infinity."""
+    outer: Joiners = getattr(threading.current_thread(), "_caxton_joiners", ())
+    task = asyncio.current_task() if asyncio._get_running_loop() and not is_awaited else None
+    return (*outer, (weakref.ref(task), begun)) if task else outer
 
 
 def _enter_branch(function: object, branch: Branch) -> None:
@@ -36,11 +47,9 @@ def _enter_branch(function: object, branch: Branch) -> None:
             copied.run(place.set, copied.get(place, START)._replace(branch=branch))
 
 
-def _is_pooling_in_node() -> bool:
-    """Whether a framework's node uses a pool itself, rather than through its event loop."""
+def _is_submitted_by_loop() -> bool:
     frames = islice(walk_stack(sys._getframe(1)), _SUBMIT_FRAMES)
-    names = (frame.f_code.co_name for frame, _ in frames)
-    return bool(place.get().branch) and "_run_in_executor" not in names
+    return any(frame.f_code.co_name == "_run_in_executor" for frame, _ in frames)
 
 
 def starter() -> Context | None:
@@ -73,7 +82,11 @@ def watch_threads() -> None:
             return plain_submit(pool, function, *args, **options)
 
         site = call_site()
-        is_async = asyncio._get_running_loop() and not _is_pooling_in_node()
+        loop = asyncio._get_running_loop()
+        is_awaited = bool(loop) and _is_submitted_by_loop()
+        own_joiners = joiners(time.monotonic(), is_awaited)
+        # Only a framework's node has branches for the pools that its async code uses itself.
+        is_async = is_awaited or (loop and not place.get().branch)
         own = START if activity.in_call or is_async else fork_thread()
         has_branches.set(has_branches.get() or not activity.in_call)
         if own.branch:
@@ -87,12 +100,14 @@ def watch_threads() -> None:
             token, outer = submitter.set(context), branch_site.set(site)
             has_branches.set(False)
             place.set(own)
+            (thread := vars(threading.current_thread()))["_caxton_joiners"] = own_joiners
             try:
                 result = function(*args, **options)
                 if detours:
                     detours.share_polls()
                 return result
             finally:
+                thread.pop("_caxton_joiners", None)
                 submitter.reset(token)
                 branch_site.reset(outer)
                 end()
@@ -131,7 +146,7 @@ def watch_threads() -> None:
         pooled = module == ThreadPoolExecutor.__module__ or thread.name.startswith("caxton-")
         context = None if pooled else handler_context()
         if context and (activity := context.get(current_activity)) and not activity.closed:
-            thread._caxton_starter = context
+            thread._caxton_starter, thread._caxton_joiners = context, joiners(time.monotonic())
             if module == "multiprocessing.pool" and current_activity.get():
                 thread._caxton_refills = True
             has_branches.set(has_branches.get() or not activity.in_call)

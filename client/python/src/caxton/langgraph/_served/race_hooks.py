@@ -75,7 +75,7 @@ def _wait_on_thread(
 async def _split(racing: Callable[[Any], Choose], done: set[Any], pending: set[Any]) -> Any:
     members = done | pending
     winners = _Winners(await racing(members)(done))
-    return winners, members - winners
+    return winners, type(pending)(members - winners)
 
 
 class _Winners(set[Any]):
