@@ -4,7 +4,7 @@ import asyncio
 import operator
 import threading
 import time
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import ThreadPoolExecutor, as_completed
 
 import pytest
 from langgraph.func import task
@@ -91,12 +91,23 @@ def on_a_pool(work):
         pool.submit(work).result()
 
 
+def in_a_race(work):
+    with ThreadPoolExecutor() as pool:
+        next(as_completed([pool.submit(work)])).result()
+
+
+def on_a_nested_pool(work):
+    on_a_pool(lambda: on_a_thread(work))
+
+
 def on_a_thread(work):
     (thread := threading.Thread(target=work)).start()
     thread.join()
 
 
-@pytest.mark.parametrize("way", [operator.call, on_a_pool, on_a_thread])
+@pytest.mark.parametrize(
+    "way", [operator.call, on_a_pool, on_a_thread, in_a_race, on_a_nested_pool]
+)
 @pytest.mark.parametrize("is_nested", [False, True])
 def test_a_handler_blocks_its_loop_while_another_task_gets_an_outcome(app, way, is_nested):
     paid, fail = [], fail_once(ConnectionError())
@@ -226,7 +237,13 @@ def test_a_signal_that_came_ahead_of_its_turn_is_not_carried_over(app):
     assert seen == ["a", "b"]
 
 
-def quote_or_fallback(run, paid, reaction=0):
+def decide(run, quotes, paid):
+    run.sync.sleep("deadline", 1.2)
+    payee = quotes[0] if quotes else "fallback"
+    run.sync.effect(payee, lambda _: paid.append(payee))
+
+
+def quote_or_fallback(run, paid, start=asyncio.to_thread, reaction=0):
     """A task gets a quote before a thread's deadline, so the thread must always pay for that."""
     quotes = []
 
@@ -235,12 +252,7 @@ def quote_or_fallback(run, paid, reaction=0):
         time.sleep(reaction)
         quotes.append("primary")
 
-    def decide():
-        run.sync.sleep("deadline", 1.2)
-        payee = quotes[0] if quotes else "fallback"
-        run.sync.effect(payee, lambda _: paid.append(payee))
-
-    return asyncio.gather(ask(), asyncio.to_thread(decide))
+    return asyncio.gather(ask(), start(lambda: decide(run, quotes, paid)))
 
 
 @pytest.mark.parametrize("way", [operator.call, on_a_pool, on_a_thread])
@@ -304,3 +316,111 @@ def test_a_paused_blocking_stream_changes_no_order(app):
     with app.worker():
         served.submit_sync(EMPTY).result_sync(30)
     assert paid == ["primary"]
+
+
+@pytest.mark.parametrize("way", ["pool", "thread", "event", "client"])
+def test_a_wait_for_something_else_does_not_release_the_tasks_own_job(app, way):
+    paid, fail, cache = [], fail_once(ConnectionError()), []
+    render = app.task(name="render")(lambda run: time.sleep(2.5))
+    waits = {
+        "pool": lambda: on_a_pool(lambda: time.sleep(2.5)),
+        "thread": lambda: on_a_thread(lambda: time.sleep(2.5)),
+        "event": lambda: threading.Event().wait(2.5),
+        "client": lambda: rendering.result_sync(20),
+    }
+
+    @app.task(backoff=0)
+    async def buy(run):
+        with ThreadPoolExecutor() as pool:
+            race = quote_or_fallback(run, paid, lambda job: asyncio.wrap_future(pool.submit(job)))
+            await run.step("begin", int)
+            if not cache:
+                cache.append(waits[way]())
+            await race
+        fail()
+
+    rendering = render.submit_sync()
+    with app.worker():
+        buy.submit_sync().result_sync(30)
+    assert paid == ["primary"]
+
+
+def test_the_reader_of_a_blocking_stream_is_not_overtaken_by_its_own_job(app):
+    paid, fail = [], fail_once(ConnectionError())
+    inner = parallel(search=lambda _: {"items": ["found"]}).compile()
+
+    async def buy(state):
+        run, quotes = current_run(), []
+        for number, _ in enumerate(inner.stream(EMPTY, stream_mode="values")):
+            if not number:
+                job = asyncio.wrap_future(pool.submit(decide, run, quotes, paid))
+                await run.sleep("supplier", 0.4)
+                time.sleep(0.05)
+                quotes.append("primary")
+                await job
+                fail()
+
+    served = serve_graph(app, parallel(buy=buy).compile(), name="g")
+    with ThreadPoolExecutor() as pool, app.worker():
+        served.submit_sync(EMPTY).result_sync(30)
+    assert paid == ["primary"]
+
+
+def in_the_executor(job):
+    return asyncio.get_running_loop().run_in_executor(None, job)
+
+
+def test_a_node_that_joins_its_thread_releases_no_thread_of_another_node(app):
+    paid, fail = [], fail_once(ConnectionError())
+
+    async def report(state):
+        run = current_run()
+        await asyncio.sleep(0.2)
+        on_a_thread(lambda: run.sync.step("render", time.sleep, 2.5))
+
+    async def buy(state):
+        await quote_or_fallback(current_run(), paid, in_the_executor)
+        await asyncio.sleep(0.5)
+        fail()
+
+    served = serve_graph(app, parallel(buy=buy, report=report).compile(), name="g")
+    with app.worker():
+        served.submit_sync(EMPTY).result_sync(30)
+    assert paid == ["primary"]
+
+
+def test_a_nodes_blocking_timer_does_not_overtake_its_executor_job(app):
+    seen = []
+
+    async def buy(state):
+        run = current_run()
+        job = in_the_executor(lambda: (run.sync.sleep("search", 0.6), seen.append("quote")))
+        other = asyncio.create_task(run.sleep("other", 0.3))
+        await run.step("begin", int)
+        run.sync.sleep("deadline", 1.5)
+        seen.append("deadline")
+        await asyncio.gather(job, other)
+
+    served = serve_graph(app, parallel(buy=buy).compile(), name="g")
+    with app.worker():
+        served.submit_sync(EMPTY).result_sync(30)
+    assert seen == ["quote", "deadline"]
+
+
+def test_a_callback_blocks_the_loop_while_other_steps_finish(app):
+    paid = []
+
+    @app.task()
+    async def buy(run):
+        def pay(job):
+            run.sync.effect(f"pay-{job.result()}", lambda _: time.sleep(0.3) or paid.append(1))
+
+        steps = (run.step(f"quote-{n}", asyncio.sleep, n / 10, n) for n in range(3))
+        jobs = [asyncio.create_task(each) for each in steps]
+        for job in jobs:
+            job.add_done_callback(pay)
+        await asyncio.gather(*jobs)
+
+    with app.worker():
+        buy.submit_sync().result_sync(15)
+    assert paid == [1, 1, 1]

@@ -2,15 +2,19 @@
 
 Outcomes are delivered in order, each after the code has reacted to the last. Tasks on a blocked
 loop cannot react, so blocking callers then pass them, but keep their order among themselves.
-A replay may not block at the same point, so this happens only where the run would deadlock.
+A replay may not block at the same point, so this happens only if the loop waits for one of them.
 """
 
 import asyncio
 import math
 import sys
+import threading
 import time
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from contextlib import contextmanager
+from itertools import islice
+from traceback import walk_stack
+from types import FrameType
 from typing import Any, NamedTuple
 
 from caxton._engine.branches import Branch
@@ -23,8 +27,16 @@ from caxton._runtime import post
 _SILENT_SECONDS = 4
 CHECK_SECONDS = 0.5
 Loop = asyncio.AbstractEventLoop
-# A replayed race polls for its winner in the second one.
 _WAITING_MODULES = ("threading", "caxton._runtime.promise")
+# The functions that wait for particular threads or jobs, and the variables that hold those.
+_JOINS = {
+    ("threading", "join"): "self",
+    ("concurrent.futures._base", "result"): "self",
+    ("concurrent.futures._base", "exception"): "self",
+    ("concurrent.futures._base", "wait"): "fs",
+    ("concurrent.futures._base", "as_completed"): "fs",
+}
+_JOIN_FRAMES = 8
 
 
 class Caller(NamedTuple):
@@ -40,12 +52,14 @@ class Caller(NamedTuple):
 
 class Blocker(NamedTuple):
     loop: Loop
+    thread: int
     task: asyncio.Task[Any] | None
-    # It may be waiting for the threads and blocking calls that it has started since then.
+    # It waits for the code that these tasks, threads or jobs have started since that time.
+    awaited: set[object]
     since: float
 
-    def has_started(self, caller: Caller) -> bool:
-        return any(task() is self.task and begun >= self.since for task, begun in caller.joiners)
+    def waits_for(self, caller: Caller) -> bool:
+        return any(each() in self.awaited and begun >= self.since for each, begun in caller.joiners)
 
 
 class BlockedLoops:
@@ -59,10 +73,13 @@ class BlockedLoops:
         self._asked = 0.0
 
     @contextmanager
-    def blocking(self) -> Iterator[None]:
+    def blocking(self, since: float | None = None) -> Iterator[None]:
         """Enter this around a blocking call that may be made on the thread of a loop."""
         if loop := asyncio._get_running_loop():
-            self._blocked.append(own := Blocker(loop, asyncio.current_task(), time.monotonic()))
+            task, since = asyncio.current_task(), time.monotonic() if since is None else since
+            self._blocked.append(
+                own := Blocker(loop, threading.get_ident(), task, {task or loop}, since)
+            )
         try:
             yield
         finally:
@@ -80,12 +97,17 @@ class BlockedLoops:
 
     def blockers(self, root: Scope) -> list[Blocker]:
         """Returns the run's own tasks that are blocking a loop."""
-        # A task can await something else between the chunks of a blocking stream.
-        found = [each for each in self._blocked[:] if asyncio.current_task(each.loop) is each.task]
+        # Between the chunks of a blocking stream, a task can await or run other code.
+        found = [
+            each if _waiting_frame(each.thread) else each._replace(since=math.inf)
+            for each in self._blocked[:]
+            if asyncio.current_task(each.loop) is each.task
+        ]
         for loop, since in list(self._unanswered.items()):
-            is_silent = since + _SILENT_SECONDS < time.monotonic() and _waits_for_thread(loop)
-            if is_silent and self._is_own(root, task := asyncio.current_task(loop)):
-                found.append(Blocker(loop, task, -math.inf))
+            thread, task = getattr(loop, "_thread_id", 0), asyncio.current_task(loop)
+            frame = since + _SILENT_SECONDS < time.monotonic() and _waiting_frame(thread)
+            if frame and self._is_own(root, task):
+                found.append(Blocker(loop, thread, task, _joined(frame), -math.inf))
         return found
 
     def _is_own(self, root: Scope, task: asyncio.Task[Any] | None) -> bool:
@@ -115,9 +137,7 @@ class BlockedLoops:
 
     def _may_pass(self, scope: Scope, blocker: Blocker) -> dict[Waiter, Operation]:
         """Returns the scope's callers that the blocker may wait for, and their fellow threads."""
-        needed = {
-            waiter: each for waiter, each in self.callers.items() if blocker.has_started(each)
-        }
+        needed = {waiter: each for waiter, each in self.callers.items() if blocker.waits_for(each)}
         is_inside = any(scope.prefix.startswith(f"{e.operation.key}/") for e in needed.values())
         # A finished step or node does not block again, so it must not change the order outside it.
         is_own = blocker.task in scope.activity.tasks
@@ -141,7 +161,16 @@ class BlockedLoops:
                 scope.queue.admit_early(operation)
 
 
-def _waits_for_thread(loop: Loop) -> bool:
-    """Any other slow call ends by itself, and passing it would only change the order."""
-    frame = sys._current_frames().get(getattr(loop, "_thread_id", 0))
-    return bool(frame and frame.f_globals.get("__name__") in _WAITING_MODULES)
+def _waiting_frame(thread: int) -> FrameType | None:
+    frame = sys._current_frames().get(thread)
+    return frame if frame and frame.f_globals.get("__name__") in _WAITING_MODULES else None
+
+
+def _joined(waiting: FrameType) -> set[object]:
+    """Any other wait may end by itself, and passing it would only change the order."""
+    for frame, _ in islice(walk_stack(waiting), _JOIN_FRAMES):
+        if name := _JOINS.get((frame.f_globals.get("__name__", ""), frame.f_code.co_name)):
+            value = frame.f_locals.get(name)
+            members = list(value) if isinstance(value, Collection) else [value]
+            return {getattr(each, "_caxton_job", each) for each in members if each}
+    return set()

@@ -9,10 +9,9 @@ from typing import Any
 from caxton._engine.blocked_loops import Caller
 from caxton._engine.invocation import Invocation
 from caxton._engine.loop_hooks import current_activity
-from caxton._engine.places import place
 from caxton._engine.scheduler import LOCAL_KINDS
 from caxton._engine.scope import Operation, Waiter
-from caxton._engine.thread_hooks import joiners
+from caxton._engine.thread_hooks import joiners, node_branch
 from caxton._engine.unwinding import wait_for_tools
 from caxton._protocol import Message, pb
 from caxton._runtime import is_blocking, spawn
@@ -171,7 +170,7 @@ async def _observe(live: Invocation, operation: Operation, meanwhile: Work | Non
         operation.racing = False
         operation.waiters.append(waiter := Waiter(scope))
         if not waiter.future:
-            loops.callers[waiter] = Caller(operation, joiners(math.inf), place.get().branch)
+            loops.callers[waiter] = Caller(operation, joiners(math.inf), node_branch())
         if remote:
             exchange.watch(operation.key, operation.kind, 1)
     try:

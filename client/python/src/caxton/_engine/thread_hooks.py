@@ -28,15 +28,19 @@ from caxton._runtime import Promise
 has_branches: ContextVar[bool] = ContextVar("caxton_has_branches", default=False)
 submitter: ContextVar[Context | None] = ContextVar("caxton_submitter", default=None)
 _SUBMIT_FRAMES = 6
-# The tasks that may block until some code ends, each with the time at which it started that code.
+# The tasks, threads and jobs that have started some code, each with the time at which it did so.
 Joiners = tuple[tuple[Callable[[], object], float], ...]
+# Jobs that submit each other can form an endless chain.
+_JOINERS_MAX = 30
 
 
 def joiners(begun: float, is_awaited: bool = False) -> Joiners:
     """Returns them for code that the caller starts. Its own blocking call begins at infinity."""
-    outer: Joiners = getattr(threading.current_thread(), "_caxton_joiners", ())
-    task = asyncio.current_task() if asyncio._get_running_loop() and not is_awaited else None
-    return (*outer, (weakref.ref(task), begun)) if task else outer
+    thread, loop = threading.current_thread(), asyncio._get_running_loop()
+    outer: Joiners = getattr(thread, "_caxton_joiners", ())[-_JOINERS_MAX:]
+    # A callback has no task, so its loop stands in for one.
+    own = (thread, asyncio.current_task() or loop) if loop and not is_awaited else (thread,)
+    return (*outer, *((weakref.ref(each), begun) for each in own))
 
 
 def _enter_branch(function: object, branch: Branch) -> None:
@@ -55,6 +59,13 @@ def _is_submitted_by_loop() -> bool:
 def starter() -> Context | None:
     """Returns the context that submitted the calling thread's job, or started the thread."""
     return submitter.get() or getattr(threading.current_thread(), "_caxton_starter", None)
+
+
+def node_branch() -> Branch | None:
+    """Plain threads and the jobs of a loop's executor have no branch of their own."""
+    if branch := place.get().branch:
+        return branch
+    return context.get(place, START).branch if (context := starter()) else None
 
 
 def handler_context() -> Context | None:
@@ -84,7 +95,6 @@ def watch_threads() -> None:
         site = call_site()
         loop = asyncio._get_running_loop()
         is_awaited = bool(loop) and _is_submitted_by_loop()
-        own_joiners = joiners(time.monotonic(), is_awaited)
         # Only a framework's node has branches for the pools that its async code uses itself.
         is_async = is_awaited or (loop and not place.get().branch)
         own = START if activity.in_call or is_async else fork_thread()
@@ -117,6 +127,7 @@ def watch_threads() -> None:
             job.set(None)
 
         job: Promise[None] = Promise()
+        own_joiners = (*joiners(time.monotonic(), is_awaited), (weakref.ref(job), 0.0))
         activity.jobs.add(job)
         if reader := threading.get_ident() if activity.is_reader() else 0:
             # All pools submit under one lock, and waiting for it is no sign of being idle.
@@ -130,6 +141,7 @@ def watch_threads() -> None:
         finally:
             if reader:
                 activity.watch_thread()
+        future._caxton_job = job  # type: ignore[attr-defined]
         future.add_done_callback(end)
         if detours:
             detours.watch_polls(future, own)

@@ -5,9 +5,11 @@ is delayed. Holding back the members would make their timeouts expire.
 """
 
 import json
+import math
 import time
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
+from contextlib import nullcontext
 from typing import Any, NamedTuple
 
 from langgraph.errors import GraphBubbleUp
@@ -15,7 +17,7 @@ from langgraph.errors import GraphBubbleUp
 from caxton._engine.branches import Branch
 from caxton._engine.invocation import Invocation
 from caxton._engine.markers import record_unordered
-from caxton._runtime import sleep
+from caxton._runtime import is_blocking, sleep
 from caxton.errors import FinalFailure
 from caxton.langgraph._served.decisions import has_acted
 from caxton.langgraph._served.nodes import Node
@@ -165,8 +167,7 @@ class Race:
             end, is_lost = begun + 2 * (row.seconds or 0) + _GRACE_SECONDS, True
             try:
                 while not (is_over := self._is_over(row)) and time.monotonic() < end:
-                    self._winners.live.check()
-                    await sleep(_POLL_SECONDS)
+                    await self._pause()
                 if not is_over:
                     progress.reported.add(row.key)
                 elif member := self._members.get(row.key):
@@ -178,6 +179,11 @@ class Race:
                 if is_lost:
                     progress.lost = row.key
         return winners
+
+    async def _pause(self) -> None:
+        (live := self._winners.live).check()
+        with live.scheduler.blocked_loops.blocking(-math.inf) if is_blocking() else nullcontext():
+            await sleep(_POLL_SECONDS)
 
     def _report(self, winners: list[Any], rows: list[_Row]) -> None:
         with self._winners.live.lock:
