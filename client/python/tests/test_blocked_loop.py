@@ -4,7 +4,7 @@ import asyncio
 import operator
 import threading
 import time
-from concurrent.futures import ThreadPoolExecutor, as_completed
+from concurrent.futures import FIRST_COMPLETED, ThreadPoolExecutor, as_completed, wait
 
 import pytest
 from langgraph.func import task
@@ -424,3 +424,37 @@ def test_a_callback_blocks_the_loop_while_other_steps_finish(app):
     with app.worker():
         buy.submit_sync().result_sync(15)
     assert paid == [1, 1, 1]
+
+
+@pytest.mark.parametrize("way", ["race", "starter"])
+def test_a_wait_that_a_working_job_ends_releases_nothing(app, way):
+    paid, fail, seconds = [], fail_once(ConnectionError()), [2.5]
+
+    @app.task(backoff=0)
+    async def buy(run):
+        quotes, jobs = [], []
+
+        async def ask():
+            await run.sleep("supplier", 0.4)
+            quotes.append("primary")
+
+        def start():
+            jobs.append(pool.submit(decide, run, quotes, paid))
+
+        def work():
+            time.sleep(seconds.pop() if seconds else 0)
+
+        asking = asyncio.create_task(ask())
+        await run.step("begin", int)
+        with ThreadPoolExecutor() as pool:
+            if way == "race":
+                start()
+                wait([*jobs, pool.submit(work)], return_when=FIRST_COMPLETED)
+            else:
+                pool.submit(lambda: (start(), work())).result()
+            await asyncio.gather(asking, asyncio.wrap_future(jobs[0]))
+        fail()
+
+    with app.worker():
+        buy.submit_sync().result_sync(30)
+    assert paid == ["primary"]

@@ -318,7 +318,8 @@ def test_an_async_node_waits_for_the_winner_of_its_pool_to_reach_its_last_step(a
 
         def bob():
             run.sync.step("bob-begins", int)
-            time.sleep(0 if rounds[1:] else 3)
+            if not rounds[1:]:
+                run.sync.step("bob-thinks", time.sleep, 3)
             return "bob"
 
         with futures.ThreadPoolExecutor() as pool:

@@ -54,9 +54,11 @@ class Blocker(NamedTuple):
     loop: Loop
     thread: int
     task: asyncio.Task[Any] | None
-    # It waits for the code that these tasks, threads or jobs have started since that time.
+    # It waits for the code that these tasks or threads have started since that time.
     awaited: set[object]
     since: float
+    # The future that it polls instead.
+    polled: object = None
 
     def waits_for(self, caller: Caller) -> bool:
         return any(each() in self.awaited and begun >= self.since for each, begun in caller.joiners)
@@ -73,13 +75,12 @@ class BlockedLoops:
         self._asked = 0.0
 
     @contextmanager
-    def blocking(self, since: float | None = None) -> Iterator[None]:
+    def blocking(self, polled: object = None) -> Iterator[None]:
         """Enter this around a blocking call that may be made on the thread of a loop."""
         if loop := asyncio._get_running_loop():
-            task, since = asyncio.current_task(), time.monotonic() if since is None else since
-            self._blocked.append(
-                own := Blocker(loop, threading.get_ident(), task, {task or loop}, since)
-            )
+            thread, task = threading.get_ident(), asyncio.current_task()
+            own = Blocker(loop, thread, task, {task or loop}, time.monotonic(), polled)
+            self._blocked.append(own)
         try:
             yield
         finally:
@@ -97,18 +98,33 @@ class BlockedLoops:
 
     def blockers(self, root: Scope) -> list[Blocker]:
         """Returns the run's own tasks that are blocking a loop."""
-        # Between the chunks of a blocking stream, a task can await or run other code.
-        found = [
-            each if _waiting_frame(each.thread) else each._replace(since=math.inf)
-            for each in self._blocked[:]
-            if asyncio.current_task(each.loop) is each.task
-        ]
+        found = []
+        for each in self._blocked[:]:
+            if each.polled:
+                found.append(each._replace(awaited=self._held([each.polled]), since=-math.inf))
+            # Between the chunks of a blocking stream, a task can await or run other code.
+            elif asyncio.current_task(each.loop) is each.task:
+                found.append(each if _waiting_frame(each.thread) else each._replace(since=math.inf))
         for loop, since in list(self._unanswered.items()):
             thread, task = getattr(loop, "_thread_id", 0), asyncio.current_task(loop)
-            frame = since + _SILENT_SECONDS < time.monotonic() and _waiting_frame(thread)
-            if frame and self._is_own(root, task):
-                found.append(Blocker(loop, thread, task, _joined(frame), -math.inf))
+            is_silent = since + _SILENT_SECONDS < time.monotonic() and _waiting_frame(thread)
+            if is_silent and self._is_own(root, task):
+                found.append(Blocker(loop, thread, task, self._held(_joined(thread)), -math.inf))
         return found
+
+    def _held(self, members: list[Any]) -> set[object]:
+        """Returns the callers that these wait for, unless one of them may end by itself."""
+        callers, seen = {waiter.thread for waiter in self.callers}, set[threading.Thread]()
+        while members:
+            member = members.pop()
+            for thread in list(getattr(member, "_caxton_runner", [member])):
+                if isinstance(thread, threading.Thread) and thread not in seen:
+                    seen.add(thread)
+                    if thread.ident not in callers:
+                        if not (joined := _joined(thread.ident or 0)):
+                            return set()
+                        members += joined
+        return {thread for thread in seen if thread.ident in callers}
 
     def _is_own(self, root: Scope, task: asyncio.Task[Any] | None) -> bool:
         return task is not None and (
@@ -162,15 +178,15 @@ class BlockedLoops:
 
 
 def _waiting_frame(thread: int) -> FrameType | None:
-    frame = sys._current_frames().get(thread)
+    frame = None if thread == threading.get_ident() else sys._current_frames().get(thread)
     return frame if frame and frame.f_globals.get("__name__") in _WAITING_MODULES else None
 
 
-def _joined(waiting: FrameType) -> set[object]:
-    """Any other wait may end by itself, and passing it would only change the order."""
-    for frame, _ in islice(walk_stack(waiting), _JOIN_FRAMES):
+def _joined(thread: int) -> list[Any]:
+    """Returns the threads or futures that this thread is waiting for."""
+    waiting = _waiting_frame(thread)
+    for frame, _ in islice(walk_stack(waiting), _JOIN_FRAMES) if waiting else ():
         if name := _JOINS.get((frame.f_globals.get("__name__", ""), frame.f_code.co_name)):
             value = frame.f_locals.get(name)
-            members = list(value) if isinstance(value, Collection) else [value]
-            return {getattr(each, "_caxton_job", each) for each in members if each}
-    return set()
+            return list(value) if isinstance(value, Collection) else [value]
+    return []

@@ -231,7 +231,7 @@ class Waiter:
         self._scope = scope
         self.future: asyncio.Future[None] | None = None
         if is_blocking():
-            self._thread, self._gate = threading.get_ident(), threading.Lock()
+            self.thread, self._gate = threading.get_ident(), threading.Lock()
             self._gate.acquire()
             scope.activity.block()
         else:
@@ -245,7 +245,7 @@ class Waiter:
             if self.future:
                 self._scope.activity.wake_task(self.future)
             else:
-                self._scope.activity.wake_thread(self._thread)
+                self._scope.activity.wake_thread(self.thread)
                 self._gate.release()
 
     async def wait(self) -> None:

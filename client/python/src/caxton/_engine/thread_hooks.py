@@ -28,7 +28,7 @@ from caxton._runtime import Promise
 has_branches: ContextVar[bool] = ContextVar("caxton_has_branches", default=False)
 submitter: ContextVar[Context | None] = ContextVar("caxton_submitter", default=None)
 _SUBMIT_FRAMES = 6
-# The tasks, threads and jobs that have started some code, each with the time at which it did so.
+# The tasks and threads that have started some code, each with the time at which it did so.
 Joiners = tuple[tuple[Callable[[], object], float], ...]
 # Jobs that submit each other can form an endless chain.
 _JOINERS_MAX = 30
@@ -110,14 +110,15 @@ def watch_threads() -> None:
             token, outer = submitter.set(context), branch_site.set(site)
             has_branches.set(False)
             place.set(own)
-            (thread := vars(threading.current_thread()))["_caxton_joiners"] = own_joiners
+            runner.append(threading.current_thread())
+            vars(runner[0])["_caxton_joiners"] = own_joiners
             try:
                 result = function(*args, **options)
                 if detours:
                     detours.share_polls()
                 return result
             finally:
-                thread.pop("_caxton_joiners", None)
+                vars(runner.pop()).pop("_caxton_joiners", None)
                 submitter.reset(token)
                 branch_site.reset(outer)
                 end()
@@ -127,7 +128,7 @@ def watch_threads() -> None:
             job.set(None)
 
         job: Promise[None] = Promise()
-        own_joiners = (*joiners(time.monotonic(), is_awaited), (weakref.ref(job), 0.0))
+        own_joiners, runner = joiners(time.monotonic(), is_awaited), list[threading.Thread]()
         activity.jobs.add(job)
         if reader := threading.get_ident() if activity.is_reader() else 0:
             # All pools submit under one lock, and waiting for it is no sign of being idle.
@@ -141,7 +142,7 @@ def watch_threads() -> None:
         finally:
             if reader:
                 activity.watch_thread()
-        future._caxton_job = job  # type: ignore[attr-defined]
+        future._caxton_runner = runner  # type: ignore[attr-defined]
         future.add_done_callback(end)
         if detours:
             detours.watch_polls(future, own)

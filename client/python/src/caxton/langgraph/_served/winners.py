@@ -5,7 +5,6 @@ is delayed. Holding back the members would make their timeouts expire.
 """
 
 import json
-import math
 import time
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
@@ -167,7 +166,7 @@ class Race:
             end, is_lost = begun + 2 * (row.seconds or 0) + _GRACE_SECONDS, True
             try:
                 while not (is_over := self._is_over(row)) and time.monotonic() < end:
-                    await self._pause()
+                    await self._pause(self._members.get(row.key))
                 if not is_over:
                     progress.reported.add(row.key)
                 elif member := self._members.get(row.key):
@@ -180,9 +179,9 @@ class Race:
                     progress.lost = row.key
         return winners
 
-    async def _pause(self) -> None:
+    async def _pause(self, member: Any) -> None:
         (live := self._winners.live).check()
-        with live.scheduler.blocked_loops.blocking(-math.inf) if is_blocking() else nullcontext():
+        with live.scheduler.blocked_loops.blocking(member) if is_blocking() else nullcontext():
             await sleep(_POLL_SECONDS)
 
     def _report(self, winners: list[Any], rows: list[_Row]) -> None:
