@@ -109,6 +109,7 @@ def on_a_thread(work):
     "way", [operator.call, on_a_pool, on_a_thread, in_a_race, on_a_nested_pool]
 )
 @pytest.mark.parametrize("is_nested", [False, True])
+@pytest.mark.long
 def test_a_handler_blocks_its_loop_while_another_task_gets_an_outcome(app, way, is_nested):
     paid, fail = [], fail_once(ConnectionError())
 
@@ -166,6 +167,7 @@ def test_a_handler_blocks_its_loop_while_other_steps_finish(app, way):
     assert sorted(paid) == [*range(6)]
 
 
+@pytest.mark.long
 def test_a_slow_call_on_the_loop_changes_no_order(app):
     seen = []
 
@@ -257,6 +259,7 @@ def quote_or_fallback(run, paid, start=asyncio.to_thread, reaction=0):
 
 @pytest.mark.parametrize("way", [operator.call, on_a_pool, on_a_thread])
 @pytest.mark.parametrize("uses_run", [False, True])
+@pytest.mark.long
 def test_a_step_that_blocks_the_loop_changes_no_order_outside_it(app, way, uses_run):
     paid, fail = [], fail_once(ConnectionError())
 
@@ -279,6 +282,7 @@ def test_a_step_that_blocks_the_loop_changes_no_order_outside_it(app, way, uses_
 
 @pytest.mark.parametrize("width", [1, 2])
 @pytest.mark.parametrize("uses_run", [False, True])
+@pytest.mark.long
 def test_a_subgraph_that_blocks_the_loop_changes_no_order_in_another_node(app, width, uses_run):
     paid, fail = [], fail_once(ConnectionError())
 
@@ -302,6 +306,7 @@ def test_a_subgraph_that_blocks_the_loop_changes_no_order_in_another_node(app, w
     assert paid == ["primary"]
 
 
+@pytest.mark.long
 def test_a_paused_blocking_stream_changes_no_order(app):
     paid, fail = [], fail_once(ConnectionError())
     inner = parallel(search=lambda _: {"items": ["found"]}).compile()
@@ -319,6 +324,7 @@ def test_a_paused_blocking_stream_changes_no_order(app):
 
 
 @pytest.mark.parametrize("way", ["pool", "thread", "event", "client"])
+@pytest.mark.long
 def test_a_wait_for_something_else_does_not_release_the_tasks_own_job(app, way):
     paid, fail, cache = [], fail_once(ConnectionError()), []
     render = app.task(name="render")(lambda run: time.sleep(2.5))
@@ -370,6 +376,7 @@ def in_the_executor(job):
     return asyncio.get_running_loop().run_in_executor(None, job)
 
 
+@pytest.mark.long
 def test_a_node_that_joins_its_thread_releases_no_thread_of_another_node(app):
     paid, fail = [], fail_once(ConnectionError())
 
@@ -389,6 +396,7 @@ def test_a_node_that_joins_its_thread_releases_no_thread_of_another_node(app):
     assert paid == ["primary"]
 
 
+@pytest.mark.long
 def test_a_nodes_blocking_timer_does_not_overtake_its_executor_job(app):
     seen = []
 
