@@ -7,36 +7,24 @@ A replay may not block at the same point, so this happens only if the loop waits
 
 import asyncio
 import math
-import sys
 import threading
 import time
-from collections.abc import Collection, Iterator
+from collections.abc import Iterator
+from concurrent.futures import Future
 from contextlib import contextmanager
-from itertools import islice
-from traceback import walk_stack
-from types import FrameType
 from typing import Any, NamedTuple
 
 from caxton._engine.branches import Branch
 from caxton._engine.order import Stall
 from caxton._engine.scope import Operation, Scope, Waiter
 from caxton._engine.thread_hooks import Joiners
+from caxton._engine.thread_waits import awaited_by, is_waiting
 from caxton._runtime import post
 
 # If a task waits for another thread, only the silence of its loop shows that.
 _SILENT_SECONDS = 4
 CHECK_SECONDS = 0.5
 Loop = asyncio.AbstractEventLoop
-_WAITING_MODULES = ("threading", "caxton._runtime.promise")
-# The functions that wait for particular threads or jobs, and the variables that hold those.
-_JOINS = {
-    ("threading", "join"): "self",
-    ("concurrent.futures._base", "result"): "self",
-    ("concurrent.futures._base", "exception"): "self",
-    ("concurrent.futures._base", "wait"): "fs",
-    ("concurrent.futures._base", "as_completed"): "fs",
-}
-_JOIN_FRAMES = 8
 
 
 class Caller(NamedTuple):
@@ -101,30 +89,39 @@ class BlockedLoops:
         found = []
         for each in self._blocked[:]:
             if each.polled:
-                found.append(each._replace(awaited=self._held([each.polled]), since=-math.inf))
+                held = self._held([each.polled], each.task, counts_timed=False)
+                found.append(each._replace(awaited=held, since=-math.inf))
             # Between the chunks of a blocking stream, a task can await or run other code.
             elif asyncio.current_task(each.loop) is each.task:
-                found.append(each if _waiting_frame(each.thread) else each._replace(since=math.inf))
+                found.append(each if is_waiting(each.thread) else each._replace(since=math.inf))
         for loop, since in list(self._unanswered.items()):
             thread, task = getattr(loop, "_thread_id", 0), asyncio.current_task(loop)
-            is_silent = since + _SILENT_SECONDS < time.monotonic() and _waiting_frame(thread)
-            if is_silent and self._is_own(root, task):
-                found.append(Blocker(loop, thread, task, self._held(_joined(thread)), -math.inf))
+            if since + _SILENT_SECONDS < time.monotonic() and self._is_own(root, task):
+                # A wrong guess is harmless if there is no other task to overtake.
+                is_alone = task in root.activity.tasks and root.activity.has_one_task()
+                if (members := awaited_by(thread, is_alone)) is not None:
+                    held = self._held(members, task, is_alone) if members else {task}
+                    found.append(Blocker(loop, thread, task, held, -math.inf))
+                elif is_waiting(thread):
+                    found.append(Blocker(loop, thread, task, set(), -math.inf))
         return found
 
-    def _held(self, members: list[Any]) -> set[object]:
-        """Returns the callers that these wait for, unless one of them may end by itself."""
+    def _held(self, members: list[Any], task: object, counts_timed: bool) -> set[object]:
+        """Returns the callers that these wait for, unless one of them may end by itself.
+
+        If they only wait for locks and the like, it returns the task, for all that it has started.
+        """
+        if any(_is_unfinished(each) and not hasattr(each, "_caxton_runner") for each in members):
+            return set()
         callers, seen = {waiter.thread for waiter in self.callers}, set[threading.Thread]()
         while members:
-            member = members.pop()
-            for thread in list(getattr(member, "_caxton_runner", [member])):
-                if isinstance(thread, threading.Thread) and thread not in seen:
-                    seen.add(thread)
-                    if thread.ident not in callers:
-                        if not (joined := _joined(thread.ident or 0)):
-                            return set()
-                        members += joined
-        return {thread for thread in seen if thread.ident in callers}
+            for thread in set(_threads_of(members.pop())) - seen:
+                seen.add(thread)
+                if thread.ident not in callers:
+                    if (further := awaited_by(thread.ident or 0, counts_timed)) is None:
+                        return set()
+                    members += further
+        return {each for each in seen if each.ident in callers} or ({task} if seen else set())
 
     def _is_own(self, root: Scope, task: asyncio.Task[Any] | None) -> bool:
         return task is not None and (
@@ -177,16 +174,13 @@ class BlockedLoops:
                 scope.queue.admit_early(operation)
 
 
-def _waiting_frame(thread: int) -> FrameType | None:
-    frame = None if thread == threading.get_ident() else sys._current_frames().get(thread)
-    return frame if frame and frame.f_globals.get("__name__") in _WAITING_MODULES else None
+def _is_unfinished(member: object) -> bool:
+    # The engine replaces `done` on some futures, to record polls.
+    return isinstance(member, Future) and not Future.done(member)
 
 
-def _joined(thread: int) -> list[Any]:
-    """Returns the threads or futures that this thread is waiting for."""
-    waiting = _waiting_frame(thread)
-    for frame, _ in islice(walk_stack(waiting), _JOIN_FRAMES) if waiting else ():
-        if name := _JOINS.get((frame.f_globals.get("__name__", ""), frame.f_code.co_name)):
-            value = frame.f_locals.get(name)
-            return list(value) if isinstance(value, Collection) else [value]
-    return []
+def _threads_of(member: Any) -> list[threading.Thread]:
+    """A job that has not begun waits for any thread of its pool."""
+    if _is_unfinished(member) and hasattr(member, "_caxton_runner"):
+        return list(member._caxton_runner or member._caxton_pool_threads)
+    return [member] if isinstance(member, threading.Thread) else []

@@ -4,7 +4,7 @@ import asyncio
 import itertools
 import json
 from collections.abc import Callable
-from concurrent.futures import Future
+from concurrent import futures
 from contextvars import Context, copy_context
 from typing import Any
 
@@ -27,6 +27,8 @@ from caxton._runtime.lazy import lazy
 from caxton.errors import HandlerExit, OperationFailed, RetryAfter
 
 _PREFIX = "caxton-timer-"
+# They are one class only since Python 3.11.
+_TIMEOUTS = (TimeoutError, asyncio.TimeoutError, futures.TimeoutError)
 
 # Beyond these limits, timers share entries: see Ticks.
 _CHAIN_MAX = 16
@@ -146,7 +148,7 @@ class Detours:
             return
         first = unwrap(error)
         causes = (first, first.__cause__ or first.__context__)
-        timed_out = any(isinstance(each, TimeoutError | asyncio.TimeoutError) for each in causes)
+        timed_out = any(isinstance(each, _TIMEOUTS) for each in causes)
         timed_out = timed_out and not isinstance(first, RetryAfter | OperationFailed)
         with live.lock:
             for join in list(self._joins) if timed_out else ():
@@ -185,7 +187,7 @@ class Detours:
     def _withdraw(self, key: str) -> None:
         record_unordered(self._live.scheduler.exchange, key + VOID)
 
-    def watch_polls(self, future: Future[Any], job: places.Place) -> None:
+    def watch_polls(self, future: futures.Future[Any], job: places.Place) -> None:
         if job.branch:
             watch_node_polls(future, job.branch)
         elif self._can_record():

@@ -142,7 +142,7 @@ def watch_threads() -> None:
         finally:
             if reader:
                 activity.watch_thread()
-        future._caxton_runner = runner  # type: ignore[attr-defined]
+        vars(future).update(_caxton_runner=runner, _caxton_pool_threads=pool._threads)
         future.add_done_callback(end)
         if detours:
             detours.watch_polls(future, own)
