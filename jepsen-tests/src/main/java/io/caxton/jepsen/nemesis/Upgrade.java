@@ -220,6 +220,8 @@ final class Upgrade implements Nemesis {
     return errorLine.contains("not started")
         || errorLine.contains("a command that this version does not know")
         || errorLine.contains("and this build knows " + released.featureLevel() + ":")
-        || errorLine.contains("supports levels up to " + released.featureLevel() + ":");
+        || errorLine.contains("supports levels up to " + released.featureLevel() + ":")
+        // A released build reports a snapshot that its own shutdown has interrupted.
+        || errorLine.endsWith("are kept: java.nio.channels.ClosedByInterruptException");
   }
 }

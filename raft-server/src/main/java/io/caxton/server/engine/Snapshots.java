@@ -20,6 +20,7 @@ import io.caxton.v1.SnapshotManifest;
 import io.caxton.v1.SnapshotRun;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.ClosedByInterruptException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -264,11 +265,11 @@ public final class Snapshots {
           manifest.getHeader().getPosition(),
           (System.nanoTime() - began) / 1_000_000,
           manifest.getRunsCount());
+    } catch (InterruptedException | ClosedByInterruptException closing) {
+      Thread.currentThread().interrupt();
     } catch (IOException e) {
       failures.failed(e);
       LOG.error("a snapshot was not written; the older snapshots are kept: {}", e.toString());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     } finally {
       finish(durable, view, machine);
     }
