@@ -10,11 +10,16 @@ import threading
 import time
 import weakref
 from collections.abc import Callable, Iterator
+from contextvars import Context, copy_context
 from typing import Any
 
 from caxton._runtime import Promise
 
 _numbers = itertools.count()
+# For how many pauses a deadline waits for replayed outcomes, which may have to be downloaded.
+REPLAY_PAUSES, REPLAY_PAUSE_SECONDS = 10_000, 0.003
+# The iterations of a loop in which code gets from one operation to the next.
+_REACTION_ITERATIONS = 20
 
 
 class Wait:
@@ -34,6 +39,8 @@ class Wait:
     streams = False
     # It is an effect or a child, or a task or subgraph that may contain one.
     acts = False
+    # It had succeeded when it began, and no timeout has to precede it.
+    is_replayed = False
     # It had failed when it began.
     retries = False
     # The same operation in the previous round of its node.
@@ -138,6 +145,25 @@ class Branch:
         """Whether it acts on the end of a job. One more timeout may have told it of that end."""
         ended, timeouts = self._joined
         return since < ended and timeouts <= 1
+
+    def is_replaying(self) -> bool:
+        """Such an outcome has met its deadline before, however slowly it arrives now."""
+        return any(wait.is_replayed for wait, _ in list(self._waits))
+
+    def after_replay(self, loop: asyncio.AbstractEventLoop, expire: Callable[[], None]) -> None:
+        """Postpones a deadline until the branch has got the outcomes that are already recorded."""
+
+        def check(iterations: int, pauses: int) -> None:
+            if pauses and self.is_replaying():
+                loop.call_later(REPLAY_PAUSE_SECONDS, check, _REACTION_ITERATIONS, pauses - 1)
+            elif iterations:
+                loop.call_soon(check, iterations - 1, pauses)
+            else:
+                context.run(expire)
+
+        # In the node's context, the checks would count as its own work and timers.
+        context = copy_context()
+        loop.call_soon(check, _REACTION_ITERATIONS, REPLAY_PAUSES, context=Context())
 
     def expire(self, site: str, awaited: Branch | None = None) -> None:
         """Notes that its wait for this descendant, or for any, has timed out."""

@@ -89,6 +89,12 @@ class Detours:
             acts = live.scheduler.operations[key].kind == pb.ENTRY_KIND_EFFECT
             queue.reordered = acts and any(map(self._was_bypassed, self._records))
 
+    def job_ends_after(self, name: str, outcome: float) -> None:
+        """A job that waits for a retried or new operation ends later than its entry says."""
+        for key in self._keys_by_mark.get(name, ()):
+            if self._live.history.entries[key].outcome < outcome:
+                self._scope.queue.skip(key)
+
     def _branch_continued(self, key: str) -> None:
         entries, queue = self._live.history.entries, self._scope.queue
         turn = entries[key].origin.turn if key in entries else 0

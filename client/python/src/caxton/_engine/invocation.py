@@ -23,6 +23,7 @@ from caxton._engine.loop_hooks import current_activity
 from caxton._engine.node_timeouts import NodeTimeouts
 from caxton._engine.output import OutputWriter
 from caxton._engine.places import START, place
+from caxton._engine.private_loops import watch_private_loops
 from caxton._engine.scheduler import Scheduler
 from caxton._engine.scope import Operation, Scope, Waiter, current_scope
 from caxton._engine.suspension import Host
@@ -70,6 +71,7 @@ class Invocation:
         watch_threads()
         watch_waits()
         watch_forks(calling_invocation)
+        watch_private_loops(calling_invocation)
         self.agent = agent
         self.grant = grant
         # The user's function, whose closure outlives this pass.

@@ -8,12 +8,13 @@ import asyncio
 import gc
 import math
 import threading
-from concurrent.futures import Executor, Future
+from concurrent.futures import Executor, Future, ThreadPoolExecutor
 from contextvars import Context, ContextVar
 from functools import partial
 from typing import Any, Protocol
 
 from caxton._engine.call_sites import branch_site, call_site
+from caxton._engine.executor_jobs import ExecutorJob
 from caxton._engine.places import Detour, Expiry, Place, fork, place, waiting_site
 from caxton._engine.task_order import NodeTask, NumberedTask, order_sets
 from caxton._engine.wake_order import ConditionWait, Threads
@@ -26,6 +27,7 @@ class Recorder(Protocol):
     def start(self, detour: Detour) -> None: ...
     def end(self, detour: Detour) -> None: ...
     def began(self, key: str) -> None: ...
+    def job_ends_after(self, name: str, outcome: float) -> None: ...
     def thread_expired(self, expiry: Expiry) -> bool: ...
     def branch_expired(self, expiry: Expiry) -> bool: ...
     def watch_polls(self, future: Future[Any], job: Place) -> None: ...
@@ -117,6 +119,14 @@ def _start_timer(loop: Any, plain: Any, /, *args: Any, **options: Any) -> Any:
         if activity.watched:
             activity.stir(loop, None)
         if branch:
+            branch.after_replay(loop, expire)
+        else:
+            expire()
+
+    def expire() -> None:
+        if branch:
+            if detour.cancelled():
+                return
             branch.expire(site)
         if detours:
             detours.end(detour)
@@ -173,14 +183,18 @@ def _run_in_executor(loop: Any, plain: Any, executor: Any, func: Any, *args: Any
     # A library's background task can outlive the run that started it, and that run's executor.
     if not executor and not getattr(own := own_executor.get(), "_shutdown", True):
         executor = own
-    activity, future = current_activity.get(), plain(executor, func, *args)
-    if (
-        not activity
-        or not activity.watched
-        or activity.in_call
-        or not (detours := activity.detours)
-    ):
-        return future
+    if not (activity := current_activity.get()):
+        return plain(executor, func, *args)
+
+    def submit(name: str) -> Any:
+        # Other executors pickle their jobs.
+        is_local = not executor or isinstance(executor, ThreadPoolExecutor)
+        if not is_local or type(executor).__name__ == "InterpreterPoolExecutor":
+            return plain(executor, func, *args)
+        return plain(executor, ExecutorJob(name, None if executor else loop).run, func, *args)
+
+    if not activity.watched or activity.in_call or not (detours := activity.detours):
+        return submit("")
     deferred = loop.create_future()
 
     def resume() -> None:
@@ -192,6 +206,7 @@ def _run_in_executor(loop: Any, plain: Any, executor: Any, func: Any, *args: Any
             deferred.set_result(future.result())
 
     detours.start(detour := Detour(loop, resume, deferred.done))
+    future = submit(detour.name)
     future.add_done_callback(lambda _: resume() if future.cancelled() else detours.end(detour))
     deferred.add_done_callback(lambda _: future.cancel())
     return deferred

@@ -19,10 +19,13 @@ from caxton._engine.places import current_branch
 from caxton._engine.scheduler import Scheduler
 from caxton._engine.scope import Operation
 from caxton._log import log
+from caxton._protocol import pb
 from caxton._runtime import Promise, sleep
 from caxton.errors import FinalFailure
 
 _PREFIX = "caxton-late-"
+# A signal or an answer would be lost if the node took another branch after receiving it.
+_BINDING_KINDS = (*ACTING_KINDS, pb.ENTRY_KIND_SIGNAL, pb.ENTRY_KIND_QUESTION)
 _GRACE_SECONDS = 5
 # How long the code gets to notice its timeout, before the outcome follows.
 _REACTION_SECONDS = 0.05
@@ -96,12 +99,15 @@ class NodeTimeouts:
     def began(self, operation: Operation) -> None:
         """Is called with the invocation's lock. Raises FinalFailure if it must not begin."""
         if not operation.scope.owner and (branch := current_branch()):
-            self._add(operation.key, branch, operation.rounds).acts = operation.kind in ACTING_KINDS
+            wait = self._add(operation.key, branch, operation.rounds)
+            wait.acts = operation.kind in ACTING_KINDS
+            is_timely = not wait.retries and not self.was_late(wait.key)
+            wait.is_replayed = is_timely and bool(self._history.settled(wait.key))
             self._release(operation.key)
         outer = operation
         while outer.scope.owner:
             outer = outer.scope.owner
-        if operation.kind not in ACTING_KINDS or not (call := self.waits.get(outer.key)):
+        if operation.kind not in _BINDING_KINDS or not (call := self.waits.get(outer.key)):
             return
         late = call.branch.take_late(call.number)
         if operation.key in self._history.entries:

@@ -7,6 +7,7 @@ from contextlib import nullcontext
 from typing import Any
 
 from caxton._engine.blocked_loops import Caller
+from caxton._engine.executor_jobs import current_job, waiting_for_turn
 from caxton._engine.invocation import Invocation
 from caxton._engine.loop_hooks import current_activity
 from caxton._engine.scheduler import LOCAL_KINDS
@@ -167,6 +168,8 @@ async def _observe(live: Invocation, operation: Operation, meanwhile: Work | Non
             raise live.fail(FinalFailure(problem))
         if remote and scope.is_stopped() and is_blocking():
             raise scope.exit()
+        if job := current_job():
+            delay_job(live, operation, live.history.settled(operation.key))
         operation.racing = False
         operation.waiters.append(waiter := Waiter(scope))
         if not waiter.future:
@@ -174,7 +177,9 @@ async def _observe(live: Invocation, operation: Operation, meanwhile: Work | Non
         if remote:
             exchange.watch(operation.key, operation.kind, 1)
     try:
-        with nullcontext() if waiter.future else loops.blocking():
+        # A job's own event loop holds that job's thread too.
+        of_task = waiting_for_turn if remote and job else nullcontext
+        with of_task() if waiter.future else loops.blocking():
             if meanwhile:
                 live.scheduler.advance(scope)
                 await meanwhile()
@@ -196,6 +201,15 @@ async def _observe(live: Invocation, operation: Operation, meanwhile: Work | Non
         scope.queue.passed.observer = scope.branch()
     if live.observer:
         live.observer.observed(operation)
+
+
+def delay_job(live: Invocation, operation: Operation, recorded: Message | None) -> None:
+    """Notes that the calling executor job, if any, ends after this recorded or future outcome."""
+    job, detours = current_job(), operation.scope.activity.detours
+    # An async caller may give up, but its loop outlasts an effect.
+    waits = is_blocking() or operation.kind == pb.ENTRY_KIND_EFFECT
+    if job and detours and waits and operation.scope is live.scope():
+        detours.job_ends_after(job.name, recorded.outcome if recorded else math.inf)
 
 
 def abandon(live: Invocation, operation: Operation) -> None:

@@ -2,14 +2,16 @@
 
 import time
 from collections.abc import Awaitable, Callable
+from contextlib import nullcontext
 from typing import Any, TypeVar
 
+from caxton._engine.executor_jobs import waiting_for_turn
 from caxton._engine.invocation import Invocation, current_invocation
 from caxton._engine.keys import RETRY
-from caxton._engine.operations import Dropped
+from caxton._engine.operations import Dropped, delay_job
 from caxton._engine.scope import Operation
 from caxton._protocol import Message, pb
-from caxton._runtime import Promise, start_io
+from caxton._runtime import Promise, is_blocking, start_io
 from caxton.errors import QuotaExceeded
 
 T = TypeVar("T")
@@ -24,11 +26,13 @@ async def admit(live: Invocation, operation: Operation) -> None:
     """Returns when the operation may act: after the replay, and after what was started earlier."""
     with live.lock:
         operation.scope.queue.hold(operation)
+        delay_job(live, operation, None)
         if operation.admitted or operation.key in live.history.entries:
             live.scheduler.advance(operation.scope)
     for gate in (operation.admitted, operation.after):
         if gate and not gate.done:
-            await _wait(live, operation, gate)
+            with waiting_for_turn() if is_blocking() else nullcontext():
+                await _wait(live, operation, gate)
     if not live.journal.held.done:
         with live.holding() as held:
             await held

@@ -12,6 +12,7 @@ from typing import Any, Protocol
 
 from caxton._engine.activity import Activity
 from caxton._engine.call_sites import branch_site
+from caxton._engine.executor_jobs import waiting_for_turn
 from caxton._engine.fork_failure import ForkFailure
 from caxton._engine.history import History
 from caxton._engine.keys import KeySpace
@@ -252,5 +253,7 @@ class Waiter:
         if self.future:
             await self.future
         else:
-            self._gate.acquire()
+            if not self._gate.acquire(blocking=False):
+                with waiting_for_turn():
+                    self._gate.acquire()
             self._scope.activity.unblock()

@@ -1,0 +1,131 @@
+"""Async handlers make operations in `asyncio.to_thread`, with or without a loop of their own."""
+
+import asyncio
+import threading
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+from replays import replay
+from test_langgraph_nodes import fail_once
+from waiting import until
+
+from caxton import EffectFailed, RunFailed
+
+# More than the default executor has threads.
+RUNS = 40
+
+
+def blocking(run):
+    return run.sync.approve("ok", "Pay?")
+
+
+def on_its_own_loop(run):
+    return asyncio.run(run.approve("ok", "Pay?"))
+
+
+@pytest.mark.parametrize("ask", [blocking, pytest.param(on_its_own_loop, marks=pytest.mark.long)])
+def test_waiting_jobs_leave_the_default_executor_to_other_runs(app, ask):
+    @app.task()
+    async def buy(run):
+        return await asyncio.to_thread(ask, run)
+
+    with app.worker():
+        handles = [buy.submit_sync() for _ in range(RUNS)]
+        questions = [each.question_sync(timeout=20) for each in handles]
+        for handle, question in zip(handles, questions, strict=True):
+            handle.answer_sync(question, True)
+        assert all(each.result_sync(20) for each in handles)
+    until(lambda: sum(each.name.startswith("asyncio") for each in threading.enumerate()) < RUNS)
+
+
+@pytest.mark.long
+async def test_an_executor_that_the_user_has_set_keeps_its_limit(app):
+    asyncio.get_running_loop().set_default_executor(ThreadPoolExecutor(1))
+    seen = []
+
+    @app.task()
+    async def buy(run):
+        def work(n):
+            seen.append(n)
+            run.sync.sleep(f"pause-{n}", 0.8)
+            seen.append(n)
+
+        await asyncio.gather(*(asyncio.to_thread(work, n) for n in range(2)))
+
+    async with app.worker():
+        await buy.call()
+    assert seen == [0, 0, 1, 1]
+
+
+@pytest.mark.parametrize("catches", [False, pytest.param(True, marks=pytest.mark.long)])
+def test_a_resume_does_not_wait_for_the_earlier_end_of_a_failed_job(app, catches):
+    paid, outage, fail = [], [ConnectionRefusedError()], fail_once(ConnectionError())
+    passes = []
+
+    def pay(_, n):
+        if n == 1 and outage:
+            raise outage[0]
+        paid.append(n)
+
+    def tool(run, n):
+        run.step(f"look-{n}", time.sleep, [1, 0][n])
+        try:
+            run.effect(f"pay-{n}", pay, n)
+        except EffectFailed as error:
+            if not catches:
+                raise
+            return error
+
+    @app.task(backoff=0)
+    async def buy(run):
+        passes.append(run.attempt)
+        for each in asyncio.as_completed([asyncio.to_thread(tool, run.sync, n) for n in range(2)]):
+            if error := await each:
+                raise error
+        fail()
+
+    with app.worker():
+        handle = buy.submit_sync()
+        with pytest.raises(RunFailed):
+            handle.result_sync(20)
+        outage.clear()
+        passes.clear()
+        handle.resume_sync()
+        handle.result_sync(60)
+    assert sorted(paid) == [0, 1]
+    assert passes == [1, 2]
+
+
+@pytest.mark.parametrize("is_async", [True, pytest.param(False, marks=pytest.mark.long)])
+def test_asyncio_run_lets_an_effect_finish_after_a_failure(app, is_async):
+    paid, outage, has_begun = [], [ConnectionRefusedError("down")], threading.Event()
+
+    async def pay(_, n):
+        if n == 0 and outage:
+            await asyncio.to_thread(has_begun.wait)
+            raise outage[0]
+        has_begun.set()
+        await asyncio.create_task(asyncio.sleep(0.5))
+        paid.append(n)
+
+    async def tools(run):
+        await asyncio.gather(*(run.effect(f"pay-{n}", pay, n) for n in range(2)))
+
+    async def in_a_job(run):
+        await asyncio.to_thread(asyncio.run, tools(run))
+        replay(run)
+
+    def directly(run):
+        asyncio.run(tools(run.aio))
+
+    buy = app.task(name="buy")(in_a_job if is_async else directly)
+    with app.worker():
+        handle = buy.submit_sync()
+        with pytest.raises(RunFailed, match="down"):
+            handle.result_sync(20)
+        assert paid == [1]
+        outage.clear()
+        handle.resume_sync()
+        handle.result_sync(20)
+    assert paid == [1, 0]

@@ -1,0 +1,149 @@
+"""A node that runs again keeps the signals and the results that met its deadlines."""
+
+import asyncio
+import time
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
+
+import pytest
+from replays import replay
+from test_langgraph_serving import parallel
+from waiting import until
+
+from caxton import current_run
+from caxton._runtime import handler_loop
+from caxton.langgraph import serve_graph
+
+EMPTY = {"items": []}
+
+
+@pytest.mark.parametrize("pays", [False, True])
+def test_a_wait_that_timed_out_takes_no_later_signal(app, pays):
+    paid, polls = [], []
+
+    async def collect(state):
+        run, got = current_run(), []
+        for number in range(1000):
+            polls.append(got[:])
+            with suppress(TimeoutError):
+                got.append(await asyncio.wait_for(run.signal(f"wait-{number}", "order"), 0.3))
+                if pays:
+                    await run.effect(f"pay-{len(got)}", lambda _: paid.append(got[-1]))
+            if len(got) == 2 and run.attempt == 1:
+                for each in "CD":
+                    await served.handle(run.id).signal("order", each)
+                replay(run)
+            if len(got) == 4:
+                return {"items": got}
+
+    served = serve_graph(app, parallel(collect=collect).compile(), name="g")
+    with app.worker():
+        handle = served.submit_sync(EMPTY)
+        for got, each in [([], "A"), (["A"], "B")]:
+            until(lambda got=got: polls.count(got) > 2)
+            handle.signal_sync("order", each)
+        assert handle.result_sync(30)["items"] == [*"ABCD"]
+    assert paid == ([*"ABCD"] if pays else [])
+
+
+@pytest.mark.parametrize("way", ["signal", "approve"])
+def test_a_reply_that_followed_a_timeout_is_read_again(app, way):
+    async def buy(state):
+        run = current_run()
+        try:
+            quote = run.step("quote", asyncio.sleep, 30 if run.attempt == 1 else 0, "automatic")
+            decision = await asyncio.wait_for(quote, 0.3)
+        except TimeoutError:
+            decision = await getattr(run, way)("manual", "manual")
+        replay(run)
+        return {"items": [decision]}
+
+    served = serve_graph(app, parallel(buy=buy).compile(), name="g")
+    with app.worker():
+        handle = served.submit_sync(EMPTY)
+        if way == "signal":
+            handle.signal_sync("manual", True)
+        else:
+            handle.answer_sync(handle.question_sync(timeout=20), True)
+        assert handle.result_sync(30)["items"] == [True]
+
+
+def block_loop_after(iterations):
+    """Stands for a blocking call in another handler."""
+    if iterations:
+        handler_loop().call_soon_threadsafe(block_loop_after, iterations - 1)
+    else:
+        time.sleep(1.3)
+
+
+async def one(quote):
+    return [await asyncio.wait_for(quote("ann"), 1)]
+
+
+async def chain(quote):
+    async with asyncio.timeout(1):
+        return [await quote("ann"), *await asyncio.gather(quote("bob"), quote("eve"))]
+
+
+async def batch(quote):
+    names = []
+    with suppress(TimeoutError):
+        for each in asyncio.as_completed([quote(n) for n in ("slow", "ann", "bob")], timeout=1):
+            names.append(await each)
+    return sorted(names)
+
+
+@pytest.mark.parametrize("iterations", [4, 1, 2, 7])
+@pytest.mark.parametrize("way", [batch, one, chain])
+def test_a_recorded_step_meets_its_deadline_on_a_blocked_loop(app, way, iterations):
+    seen, has_paid = [], asyncio.Event()
+
+    async def quote(name):
+        if name == "slow":
+            await has_paid.wait()
+        return name
+
+    async def buy(state):
+        run = current_run()
+        if run.attempt > 1:
+            block_loop_after(iterations)
+        names = ["fallback"]
+        with suppress(TimeoutError):
+            names = await way(lambda name: run.step(name, quote, name))
+        seen.append(names)
+        await run.effect(f"pay-{'-'.join(names)}", lambda _: None)
+        has_paid.set()
+        replay(run)
+
+    served = serve_graph(app, parallel(buy=buy).compile(), name="g")
+    with app.worker():
+        served.submit_sync(EMPTY).result_sync(30)
+    assert seen[0] == seen[1] and seen[0][0] == "ann"
+
+
+@pytest.mark.long
+def test_a_recorded_step_of_a_thread_meets_its_deadline_on_a_blocked_loop(app):
+    paid, is_blocked = [], []
+
+    async def other(state):
+        await current_run().step("begin", int)
+        if current_run().attempt > 1:
+            is_blocked.append(True)
+            time.sleep(2)
+
+    def buy(state):
+        run, payee = current_run().sync, "fallback"
+        if run.attempt > 1:
+            until(lambda: is_blocked)
+        with ThreadPoolExecutor() as pool, suppress(TimeoutError):
+            payee = pool.submit(run.step, "quote", str, "ann").result(1)
+        run.effect(f"pay-{payee}", lambda _: paid.append(payee))
+
+    async def both(state):
+        await asyncio.gather(other(state), asyncio.to_thread(buy, state))
+        replay(current_run())
+
+    served = serve_graph(app, parallel(both=both).compile(), name="g")
+    with app.worker():
+        served.submit_sync(EMPTY).result_sync(30)
+    assert paid == ["ann"]
