@@ -71,6 +71,7 @@ install_test_tools() {
     # Debian's rclone is too old to serve a bucket. MinIO adds Object Lock, policies and STS.
     install_conda rclone 'rclone>=1.65'
     install_conda minio minio-server
+    install_conda python3.10 'python=3.10'
     install_conda helm kubernetes-helm
     install_conda docker-compose docker-compose
     install_conda node 'nodejs=22'

@@ -7,7 +7,6 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from replays import replay
-from test_langgraph_nodes import fail_once
 from waiting import until
 
 from caxton import EffectFailed, RunFailed
@@ -60,8 +59,7 @@ async def test_an_executor_that_the_user_has_set_keeps_its_limit(app):
 
 @pytest.mark.parametrize("catches", [False, pytest.param(True, marks=pytest.mark.long)])
 def test_a_resume_does_not_wait_for_the_earlier_end_of_a_failed_job(app, catches):
-    paid, outage, fail = [], [ConnectionRefusedError()], fail_once(ConnectionError())
-    passes = []
+    paid, passes, outage = [], [], [ConnectionRefusedError()]
 
     def pay(_, n):
         if n == 1 and outage:
@@ -83,7 +81,8 @@ def test_a_resume_does_not_wait_for_the_earlier_end_of_a_failed_job(app, catches
         for each in asyncio.as_completed([asyncio.to_thread(tool, run.sync, n) for n in range(2)]):
             if error := await each:
                 raise error
-        fail()
+        if len(passes) == 1:
+            raise ConnectionError
 
     with app.worker():
         handle = buy.submit_sync()
