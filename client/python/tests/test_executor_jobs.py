@@ -10,6 +10,7 @@ from replays import replay
 from waiting import until
 
 from caxton import EffectFailed, RunFailed
+from caxton._engine import private_loops
 
 # More than the default executor has threads.
 RUNS = 40
@@ -20,7 +21,10 @@ def blocking(run):
 
 
 def on_its_own_loop(run):
-    return asyncio.run(run.approve("ok", "Pay?"))
+    async def ask():
+        return await asyncio.gather(run.approve("ok", "Pay?"), run.sleep("short", 0.05))
+
+    return asyncio.run(ask())[0]
 
 
 @pytest.mark.parametrize("ask", [blocking, pytest.param(on_its_own_loop, marks=pytest.mark.long)])
@@ -128,3 +132,56 @@ def test_asyncio_run_lets_an_effect_finish_after_a_failure(app, is_async):
         handle.resume_sync()
         handle.result_sync(20)
     assert paid == [1, 0]
+
+
+@pytest.mark.long
+def test_asyncio_run_fails_the_run_if_an_effect_needs_a_cancelled_task(app, monkeypatch):
+    monkeypatch.setattr(private_loops, "_WAIT_SECONDS_MAX", 0.5)
+
+    async def tools(run):
+        has_begun, reply = asyncio.Event(), asyncio.Event()
+
+        async def pay(_):
+            has_begun.set()
+            await reply.wait()
+
+        await run.start_effect("pay", pay)
+        await has_begun.wait()
+
+    buy = app.task(name="buy")(lambda run: asyncio.run(tools(run.aio)))
+    with app.worker(), pytest.raises(RunFailed, match="'pay' had not ended"):
+        buy.submit_sync().result_sync(20)
+
+
+@pytest.mark.long
+def test_asyncio_run_interrupts_the_losing_step_of_a_race(app):
+    async def race(run):
+        steps = [await run.start_step(f"quote-{n}", asyncio.sleep, n, n) for n in (0, 60)]
+        return await (await run.any("first", *steps)).result()
+
+    buy = app.task(name="buy")(lambda run: asyncio.run(race(run.aio)))
+    with app.worker():
+        assert buy.submit_sync().result_sync(20) == 0
+
+
+@pytest.mark.long
+def test_a_step_that_new_code_adds_to_a_job_keeps_the_winner(app):
+    paid = []
+
+    def quote(run, name, seconds):
+        run.step(f"quote-{name}", time.sleep, seconds)
+        if run.attempt > 1 and name == "ann":
+            run.step("audit", int)
+        return name
+
+    @app.task(backoff=0)
+    async def buy(run):
+        jobs = [asyncio.to_thread(quote, run.sync, *each) for each in [("ann", 0), ("bob", 0.6)]]
+        first, _ = [await each for each in asyncio.as_completed(jobs)]
+        await run.effect(f"pay-{first}", lambda _: paid.append(first))
+        if run.attempt < 3:
+            raise ConnectionError
+
+    with app.worker():
+        buy.submit_sync().result_sync(60)
+    assert paid == ["ann"]

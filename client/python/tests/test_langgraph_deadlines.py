@@ -8,7 +8,7 @@ from contextlib import suppress
 import pytest
 from replays import replay
 from test_langgraph_serving import parallel
-from waiting import until
+from waiting import until, until_suspended
 
 from caxton import current_run
 from caxton._runtime import handler_loop
@@ -147,3 +147,19 @@ def test_a_recorded_step_of_a_thread_meets_its_deadline_on_a_blocked_loop(app):
     with app.worker():
         served.submit_sync(EMPTY).result_sync(30)
     assert paid == ["ann"]
+
+
+@pytest.mark.long
+def test_a_deadline_expires_while_its_worker_stops(app, caxton_server):
+    async def listen(state):
+        with suppress(TimeoutError):
+            async with asyncio.timeout(3):
+                await current_run().signal("wait", "order")
+        return {"items": ["late"]}
+
+    served = serve_graph(app, parallel(listen=listen).compile(), name="g")
+    with app.worker():
+        handle = served.submit_sync(EMPTY)
+        until_suspended(caxton_server, handle)
+    with app.worker():
+        assert handle.result_sync(20)["items"] == ["late"]

@@ -90,7 +90,7 @@ class Detours:
             queue.reordered = acts and any(map(self._was_bypassed, self._records))
 
     def job_ends_after(self, name: str, outcome: float) -> None:
-        """A job that waits for a retried or new operation ends later than its entry says."""
+        """A job that waits for a retried operation ends later than its entry says."""
         for key in self._keys_by_mark.get(name, ()):
             if self._live.history.entries[key].outcome < outcome:
                 self._scope.queue.skip(key)

@@ -35,7 +35,6 @@ class ExecutorJob(NamedTuple):
 
 
 _local = threading.local()
-_waiting_since: dict[threading.Thread, float] = {}
 
 
 def current_job() -> ExecutorJob | None:
@@ -48,20 +47,22 @@ def waiting_for_turn() -> Iterator[None]:
     if not (job := current_job()) or not job.loop:
         yield
         return
-    _waiting_since[thread := threading.current_thread()] = time.monotonic()
+    # The tasks of the job's own event loop can wait at the same time.
+    begun = vars(threading.current_thread()).setdefault("_caxton_waits_begun", [])
+    begun.append(now := time.monotonic())
     post(job.loop, job.loop.call_later, 2 * _HELD_SECONDS, _replace_if_held, job.loop)
     try:
         yield
     finally:
-        _waiting_since.pop(thread, None)
+        begun.remove(now)
 
 
 def _replace_if_held(loop: Any) -> None:
     old: Any = getattr(loop, "_default_executor", None)
     if not old or old._thread_name_prefix != _DEFAULT_NAME or old._shutdown:
         return
-    now = time.monotonic()
-    held = sum(_waiting_since.get(each, now) < now - _HELD_SECONDS for each in list(old._threads))
+    begun = (getattr(each, "_caxton_waits_begun", [])[:1] for each in list(old._threads))
+    held = sum(first[0] < time.monotonic() - _HELD_SECONDS for first in begun if first)
     if 2 * held < old._max_workers:
         return
     loop.set_default_executor(new := ThreadPoolExecutor(thread_name_prefix=_DEFAULT_NAME))

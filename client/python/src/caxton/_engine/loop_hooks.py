@@ -115,15 +115,15 @@ def _start_timer(loop: Any, plain: Any, /, *args: Any, **options: Any) -> Any:
             callback(*rest)
 
     def ring() -> None:
-        activity.remove_timer(timer)
-        if activity.watched:
-            activity.stir(loop, None)
         if branch:
             branch.after_replay(loop, expire)
         else:
             expire()
 
     def expire() -> None:
+        activity.remove_timer(timer)
+        if activity.watched:
+            activity.stir(loop, None)
         if branch:
             if detour.cancelled():
                 return

@@ -206,6 +206,9 @@ async def _observe(live: Invocation, operation: Operation, meanwhile: Work | Non
 def delay_job(live: Invocation, operation: Operation, recorded: Message | None) -> None:
     """Notes that the calling executor job, if any, ends after this recorded or future outcome."""
     job, detours = current_job(), operation.scope.activity.detours
+    # An operation that new code has added must not change the winner of a race.
+    if not (entry := live.history.entries.get(operation.key)) or entry.origin.inserted_at:
+        return
     # An async caller may give up, but its loop outlasts an effect.
     waits = is_blocking() or operation.kind == pb.ENTRY_KIND_EFFECT
     if job and detours and waits and operation.scope is live.scope():

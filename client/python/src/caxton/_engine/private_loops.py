@@ -7,14 +7,23 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Callable
-from contextvars import copy_context
+from contextvars import Context, copy_context
 from functools import cache
 from typing import TYPE_CHECKING, Any
 
+from caxton._engine.scope import Operation, Scope
 from caxton._runtime import Job
+from caxton.errors import FinalFailure
 
 if TYPE_CHECKING:
     from caxton._engine.invocation import Invocation
+
+_WAIT_SECONDS_MAX = 300
+_UNFINISHED = (
+    "'{}' had not ended {} seconds after asyncio.run cancelled the other tasks of its loop, and "
+    "may need one of them. Await every call before the main coroutine ends, for example with "
+    "gather(..., return_exceptions=True), and resume the run"
+)
 
 
 @cache
@@ -31,20 +40,34 @@ def watch_private_loops(calling_invocation: Callable[[], Invocation | None]) -> 
     runners._cancel_all_tasks = cancel_all_tasks
 
 
-def _calls_on(live: Invocation, loop: asyncio.AbstractEventLoop) -> list[Job[None]]:
+def _calls_on(live: Invocation, loop: asyncio.AbstractEventLoop) -> dict[Operation, Job[None]]:
     with live.lock:
-        jobs = [each.job for each in live.scope().running]
-    return [job for job in jobs if job and job._loop is loop and not job.done]
+        jobs = {each: each.job for each in live.scope().running}
+    return {each: job for each, job in jobs.items() if job and job._loop is loop and not job.done}
 
 
 async def _finish(live: Invocation, loop: asyncio.AbstractEventLoop) -> None:
-    scope = live.scope()
-    spared = {asyncio.current_task(), *(job._task for job in _calls_on(live, loop))}
+    scope, calls = live.scope(), _calls_on(live, loop)
+    spared = {asyncio.current_task(), *(job._task for job in calls.values())}
     tasks = (asyncio.all_tasks(loop) & set(scope.activity.tasks)) - spared
     for task in tasks:
         task.cancel()
+    # The timer is not the handler's, so it must not be recorded.
+    limit = Context().run(lambda: loop.call_later(_WAIT_SECONDS_MAX, _give_up, live, scope, calls))
     if tasks:
         await asyncio.wait(tasks)
-    while not scope.closed and (calls := _calls_on(live, loop)):
-        for job in calls:
+    while not scope.closed and (running := _calls_on(live, loop)):
+        calls |= running
+        with live.lock:
+            for loser in (each for each in running if each.racing):
+                loser.abandon()
+        for job in running.values():
             await live.until(scope, job)
+    limit.cancel()
+
+
+def _give_up(live: Invocation, scope: Scope, calls: dict[Operation, Job[None]]) -> None:
+    for operation, job in calls.items():
+        if not job.done:
+            live.fail(FinalFailure(_UNFINISHED.format(operation.key, _WAIT_SECONDS_MAX)), scope)
+            job.cancel()
