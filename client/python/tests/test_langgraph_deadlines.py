@@ -4,8 +4,10 @@ import asyncio
 import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
+from contextvars import Context
 
 import pytest
+from langgraph.func import task
 from replays import replay
 from test_langgraph_serving import parallel
 from waiting import until, until_suspended
@@ -163,3 +165,55 @@ def test_a_deadline_expires_while_its_worker_stops(app, caxton_server):
         until_suspended(caxton_server, handle)
     with app.worker():
         assert handle.result_sync(20)["items"] == ["late"]
+
+
+async def by_waiting(jobs, seconds):
+    return (await asyncio.wait(jobs, timeout=seconds))[0]
+
+
+async def by_completion(jobs, seconds):
+    done = []
+    with suppress(TimeoutError):
+        for each in asyncio.as_completed(jobs, timeout=seconds):
+            done.append(jobs[await each])
+    return done
+
+
+@pytest.mark.parametrize("seconds", [1, 1.011, 1.022])
+@pytest.mark.parametrize("way", [by_completion, by_waiting])
+@pytest.mark.parametrize("kind", ["step", "nested", "task"])
+def test_results_that_arrive_around_a_deadline_stay_on_their_side(app, kind, way, seconds):
+    seen, is_over = [], asyncio.Event()
+
+    async def slow_down():
+        """With slow iterations, some result arrives in each of those around the deadline."""
+        await asyncio.sleep(0.7)
+        while not is_over.is_set():
+            time.sleep(0.01)
+            await asyncio.sleep(0)
+
+    async def quote(number):
+        await asyncio.sleep(0.7 + number / 100)
+        return number
+
+    async def start(number):
+        step = current_run().step(f"quote-{number}", quote, number)
+        return (await asyncio.gather(step))[0] if kind == "nested" else await step
+
+    async def buy(state):
+        run = current_run()
+        if run.attempt == 1:
+            handler_loop().call_soon(asyncio.ensure_future, slow_down(), context=Context())
+        jobs = [
+            asyncio.ensure_future((task(quote) if kind == "task" else start)(n)) for n in range(70)
+        ]
+        seen.append(sorted(map(jobs.index, await way(jobs, seconds))))
+        is_over.set()
+        await run.effect("pay", lambda _: None)
+        await asyncio.gather(*jobs)
+        replay(run)
+
+    served = serve_graph(app, parallel(buy=buy).compile(), name="g")
+    with app.worker():
+        served.submit_sync(EMPTY).result_sync(60)
+    assert seen[0] == seen[1]

@@ -10,16 +10,11 @@ import threading
 import time
 import weakref
 from collections.abc import Callable, Iterator
-from contextvars import Context, copy_context
 from typing import Any
 
 from caxton._runtime import Promise
 
 _numbers = itertools.count()
-# For how many pauses a deadline waits for replayed outcomes, which may have to be downloaded.
-REPLAY_PAUSES, REPLAY_PAUSE_SECONDS = 10_000, 0.003
-# The iterations of a loop in which code gets from one operation to the next.
-_REACTION_ITERATIONS = 20
 
 
 class Wait:
@@ -97,6 +92,12 @@ class Branch:
         self._waits: set[tuple[Wait, Branch]] = set()
         # The waits that it has given up on, each with the moment.
         self._late: dict[Wait, int] = {}
+        # For each of its deadlines that is expiring now, a promise that the code has reacted.
+        self.expiring: set[Promise[None]] = set()
+        # When it or a descendant last observed the outcome of an operation.
+        self.last_observed = -math.inf
+        # The future of the task that it stands for.
+        self.future: Any = None
         # The time of each of its deadlines, and whether that is over.
         self._deadlines: list[tuple[float, Callable[[], bool]]] = []
 
@@ -150,28 +151,17 @@ class Branch:
         """Such an outcome has met its deadline before, however slowly it arrives now."""
         return any(wait.is_replayed for wait, _ in list(self._waits))
 
-    def after_replay(self, loop: asyncio.AbstractEventLoop, expire: Callable[[], None]) -> None:
-        """Postpones a deadline until the branch has got the outcomes that are already recorded."""
+    def expire(self, site: str, awaited: Branch | None = None, sees_done: bool = False) -> None:
+        """Notes that its wait for this descendant, or for any, has timed out.
 
-        def check(iterations: int, pauses: int) -> None:
-            if pauses and self.is_replaying():
-                loop.call_later(REPLAY_PAUSE_SECONDS, check, _REACTION_ITERATIONS, pauses - 1)
-            elif iterations:
-                loop.call_soon(check, iterations - 1, pauses)
-            else:
-                context.run(expire)
-
-        # In the node's context, the checks would count as its own work and timers.
-        context = copy_context()
-        loop.call_soon(check, _REACTION_ITERATIONS, REPLAY_PAUSES, context=Context())
-
-    def expire(self, site: str, awaited: Branch | None = None) -> None:
-        """Notes that its wait for this descendant, or for any, has timed out."""
+        With `sees_done`, the code still gets the futures that have only just finished.
+        """
         if not awaited:
             self._joined = self._joined[0], self._joined[1] + 1
         for wait, waiter in list((awaited or self)._waits):
             inner = itertools.takewhile(lambda each: each is not self, waiter.lineage())
-            if not (wait.streams and waiter is self):
+            is_timely = sees_done and waiter.future is not None and waiter.future.done()
+            if not is_timely and not (wait.streams and waiter is self):
                 pending = (at for each in inner for at, is_over in each._deadlines if not is_over())
                 wait.deadline = min(pending, default=math.inf)
                 wait.sites |= {site}

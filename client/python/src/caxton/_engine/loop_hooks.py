@@ -15,6 +15,7 @@ from typing import Any, Protocol
 
 from caxton._engine.call_sites import branch_site, call_site
 from caxton._engine.executor_jobs import ExecutorJob
+from caxton._engine.node_deadlines import expire_on_loop
 from caxton._engine.places import Detour, Expiry, Place, fork, place, waiting_site
 from caxton._engine.task_order import NodeTask, NumberedTask, order_sets
 from caxton._engine.wake_order import ConditionWait, Threads
@@ -116,7 +117,7 @@ def _start_timer(loop: Any, plain: Any, /, *args: Any, **options: Any) -> Any:
 
     def ring() -> None:
         if branch:
-            branch.after_replay(loop, expire)
+            expire_on_loop(branch, loop, expire)
         else:
             expire()
 
@@ -127,7 +128,11 @@ def _start_timer(loop: Any, plain: Any, /, *args: Any, **options: Any) -> Any:
         if branch:
             if detour.cancelled():
                 return
-            branch.expire(site)
+            if name == "_release_waiter":
+                # The waiting task looks at its futures right after this callback.
+                loop.call_soon(partial(branch.expire, site, sees_done=True))
+            else:
+                branch.expire(site)
         if detours:
             detours.end(detour)
         else:

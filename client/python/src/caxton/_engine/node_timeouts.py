@@ -15,6 +15,7 @@ from typing import Any, NamedTuple
 from caxton._engine.branches import Branch, Wait
 from caxton._engine.divergence import ACTING_KINDS
 from caxton._engine.markers import record_unordered
+from caxton._engine.node_deadlines import let_deadlines_pass
 from caxton._engine.places import current_branch
 from caxton._engine.scheduler import Scheduler
 from caxton._engine.scope import Operation
@@ -220,6 +221,10 @@ class NodeTimeouts:
     def waiting(self, key: str) -> contextlib.AbstractContextManager[None]:
         wait, branch = self.waits.get(key), current_branch()
         return branch.waiting(wait) if wait and branch else contextlib.nullcontext()
+
+    async def let_deadlines_pass(self, key: str) -> None:
+        if (wait := self.waits.get(key)) and (branch := current_branch()):
+            await let_deadlines_pass(branch, wait)
 
     def observed(self, key: str) -> None:
         if (wait := self.waits.get(key)) and wait.observed > (now := time.monotonic()):

@@ -147,6 +147,7 @@ async def observe(
         with timeouts.waiting(operation.key):
             await timeouts.hold(operation.key)
             await _observe(live, operation, meanwhile)
+            await timeouts.let_deadlines_pass(operation.key)
         timeouts.observed(operation.key)
     except asyncio.CancelledError:
         if sole:

@@ -7,13 +7,11 @@ from concurrent.futures import Future
 from functools import cache, wraps
 from typing import Any, cast
 
-from caxton._engine.branches import REPLAY_PAUSE_SECONDS, REPLAY_PAUSES, Branch
 from caxton._engine.loop_hooks import Watcher, current_activity
+from caxton._engine.node_deadlines import ends_in_time
 from caxton._engine.places import Expiry, current_branch, fork_thread, waiting_site
 from caxton._engine.thread_hooks import handler_context, has_branches, starter, submitter
 from caxton._engine.wake_order import ConditionWait
-
-_REACTION_PAUSES = 10
 
 
 @cache
@@ -94,24 +92,14 @@ def _is_ready(awaited: Any, is_get: bool = False) -> bool:
     return Future.done(awaited) if isinstance(awaited, Future) else is_get and awaited._qsize() > 0
 
 
-def _wait_for_replay(branch: Branch, expiry: Expiry) -> bool:
-    """Returns whether the wait has got its result from outcomes that were already recorded."""
-    for _ in range(REPLAY_PAUSES // _REACTION_PAUSES):
-        if not branch.is_replaying():
-            break
-        if expiry.wait(_REACTION_PAUSES * REPLAY_PAUSE_SECONDS):
-            return True
-    return False
-
-
 def _expired(activity: Watcher, expiry: Expiry, joins: bool, awaited: object) -> bool:
     """Returns whether the wait has got its result after all."""
     if not (detours := activity.detours):
         return False
     if joins and (branch := current_branch()):
-        if _wait_for_replay(branch, expiry):
+        if ends_in_time(branch, expiry.wait):
             return True
-        branch.expire(waiting_site())
+        branch.expire(waiting_site(), sees_done=True)
     if current_activity.get():
         return detours.thread_expired(expiry)
     if not (joins and has_branches.get() and activity.is_reader()):

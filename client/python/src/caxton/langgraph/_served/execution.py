@@ -170,6 +170,9 @@ class Execution:
         tasks = current_node.get().owner.tasks
         result = tasks.call(slot.number, partial(start, slot.number), is_async, hold)
         result.branch, result.on_read = branch, partial(self._failed_calls.observe, key)
+        if branch:
+            branch.future = result
+            lifetime.callback(setattr, branch, "future", None)
         result.add_done_callback(lambda _: lifetime.close())
         return result
 
