@@ -13,6 +13,7 @@ from test_langgraph_serving import parallel
 from waiting import until, until_suspended
 
 from caxton import current_run
+from caxton._engine import node_deadlines
 from caxton._runtime import handler_loop
 from caxton.langgraph import serve_graph
 
@@ -217,3 +218,27 @@ def test_results_that_arrive_around_a_deadline_stay_on_their_side(app, kind, way
     with app.worker():
         served.submit_sync(EMPTY).result_sync(60)
     assert seen[0] == seen[1]
+
+
+async def time_out(run):
+    with suppress(TimeoutError):
+        async with asyncio.timeout(0.1):
+            await run.signal("wait", "never")
+
+
+def on_two_loops(state):
+    asyncio.run(time_out(run := current_run()))
+    asyncio.run(run.step("next", int))
+
+
+async def with_a_blocking_fallback(state):
+    await time_out(run := current_run())
+    run.sync.step("next", int)
+
+
+@pytest.mark.parametrize("node", [on_two_loops, with_a_blocking_fallback])
+def test_an_outcome_does_not_wait_for_a_loop_that_is_closed_or_blocked(app, monkeypatch, node):
+    monkeypatch.setattr(node_deadlines, "_OTHER_LOOP_SECONDS_MAX", 60)
+    served = serve_graph(app, parallel(node=node).compile(), name="g")
+    with app.worker():
+        assert served.submit_sync(EMPTY).result_sync(20)["items"] == []

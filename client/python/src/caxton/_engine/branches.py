@@ -92,8 +92,9 @@ class Branch:
         self._waits: set[tuple[Wait, Branch]] = set()
         # The waits that it has given up on, each with the moment.
         self._late: dict[Wait, int] = {}
-        # For each of its deadlines that is expiring now, a promise that the code has reacted.
-        self.expiring: set[Promise[None]] = set()
+        # For each of its deadlines that is expiring now, a promise that the code has reacted,
+        # and the loop that will keep it.
+        self.expiring: dict[Promise[None], asyncio.AbstractEventLoop] = {}
         # When it or a descendant last observed the outcome of an operation.
         self.last_observed = -math.inf
         # The future of the task that it stands for.

@@ -17,8 +17,8 @@ from caxton._runtime import Promise, io_loop, is_blocking, post
 _REPLAY_SECONDS, _POLL_SECONDS = 30, 0.003
 # How long code gets to react to an outcome. It gets half as long for a deadline.
 _REACTION_ITERATIONS, _REACTION_SECONDS = 20, 0.02
-# The loop that would release a thread may itself be waiting for that thread.
-_THREAD_HELD_SECONDS_MAX = 1
+# Another thread's loop may stop, or may itself be waiting for the outcome.
+_OTHER_LOOP_SECONDS_MAX = 1
 
 
 def expire_on_loop(
@@ -36,7 +36,7 @@ def expire_on_loop(
     def finish(iterations: int) -> None:
         loop.call_soon(finish, iterations - 1) if iterations else release()
 
-    context, release = copy_context(), _hold_outcomes(branch)
+    context, release = copy_context(), _hold_outcomes(branch, loop)
     # In the node's context, the checks would count as its own work and timers.
     polls = int(_REPLAY_SECONDS / _POLL_SECONDS)
     loop.call_soon(check, _REACTION_ITERATIONS, polls, context=Context())
@@ -44,7 +44,7 @@ def expire_on_loop(
 
 def ends_in_time(branch: Branch, wait: Callable[[float], bool]) -> bool:
     """Continues a thread's expired wait for the outcomes that come before its deadline."""
-    release = _hold_outcomes(branch)
+    release = _hold_outcomes(branch, loop := io_loop())
     try:
         for _ in range(int(_REPLAY_SECONDS / _REACTION_SECONDS)):
             is_reacting = time.monotonic() < branch.last_observed + _REACTION_SECONDS
@@ -54,24 +54,28 @@ def ends_in_time(branch: Branch, wait: Callable[[float], bool]) -> bool:
                 return True
         return False
     finally:
-        post(loop := io_loop(), loop.call_later, _REACTION_SECONDS / 2, release)
+        post(loop, loop.call_later, _REACTION_SECONDS / 2, release)
 
 
 async def let_deadlines_pass(branch: Branch, wait: Wait) -> None:
     """Call this just before the branch observes an outcome."""
     lineage = list(branch.lineage())
-    expiring = [each for outer in lineage for each in list(outer.expiring)]
-    for each in () if wait.is_replayed else expiring:
-        await each.wait(_THREAD_HELD_SECONDS_MAX if is_blocking() else None)
+    expiring = [each for outer in lineage for each in list(outer.expiring.items())]
+    for over, loop in () if wait.is_replayed else expiring:
+        if loop is not asyncio._get_running_loop():
+            if loop.is_running():
+                await over.wait(_OTHER_LOOP_SECONDS_MAX)
+        elif not is_blocking():
+            await over.wait()
     for outer in lineage:
         outer.last_observed = time.monotonic()
 
 
-def _hold_outcomes(branch: Branch) -> Callable[[], None]:
+def _hold_outcomes(branch: Branch, loop: asyncio.AbstractEventLoop) -> Callable[[], None]:
     def release() -> None:
-        branch.expiring.discard(over)
+        del branch.expiring[over]
         over.set(None)
 
     over: Promise[None] = Promise()
-    branch.expiring.add(over)
+    branch.expiring[over] = loop
     return release
