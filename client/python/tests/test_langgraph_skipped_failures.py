@@ -195,7 +195,8 @@ def test_a_retry_keeps_a_failure_that_a_finished_sibling_was_told(
 
     async def node(state):
         told.clear()
-        if next(executions):
+        # On a busy machine, the retry can begin before the note is sent.
+        if next(executions) and lost:
             errors.clear()
         try:
             if way == "subgraph":
