@@ -19,6 +19,7 @@ from caxton._runtime import (
     start_io,
 )
 from caxton._time import Duration, seconds
+from caxton._worker.loop_deadlocks import break_deadlocks
 from caxton._worker.queue_agent import QueueAgent
 from caxton._worker.run_cache import CACHED_BYTES_DEFAULT, CACHED_RUNS_DEFAULT, RunCache
 
@@ -152,3 +153,5 @@ class Worker:
                     "Move blocking calls into a step with a plain function",
                     waited,
                 )
+            elif waited > _BLOCKED_SECONDS:
+                break_deadlocks(self.loop)

@@ -106,6 +106,23 @@ class BlockedLoops:
                     found.append(Blocker(loop, thread, task, set(), -math.inf))
         return found
 
+    def is_frozen(self, root: Scope, loop: Loop | None) -> bool:
+        """Whether the run blocks this loop, and has no thread that could advance meanwhile."""
+        if not any(each.loop is loop for each in self._blocked[:]):
+            return False
+        has_threads = root.activity.jobs or any(each.is_alive() for each in root.activity.started)
+        return len(self.callers) == 1 and not has_threads
+
+    def holding(self, loop: Loop, root: Scope) -> list[tuple[Scope, str]]:
+        """Returns the scope and key of each wait for which the run blocks this loop."""
+        self.watch(root)
+        blockers = [each for each in self.blockers(root) if each.loop is loop]
+        return [
+            (waiter.scope, caller.operation.key)
+            for waiter, caller in self.callers.items()
+            if any(each.waits_for(caller) for each in blockers)
+        ]
+
     def _held(self, members: list[Any], task: object, counts_timed: bool) -> set[object]:
         """Returns the callers that these wait for, unless one of them may end by itself.
 

@@ -289,6 +289,9 @@ class Scheduler:
             return None, Pin.NOTHING
         size = None if self._journal.older_cluster else self._host.cache_size()
         pin = suspension.pin_of(root, bool(self.pauses))
+        if pin is not Pin.CALL and self.blocked_loops.is_frozen(root, self._host.shared_loop()):
+            # Only unwinding lets the other handlers on that loop run.
+            return suspension.terms(root, 0, Pin.NOTHING, pauses), Pin.NOTHING
         if pin is Pin.CALL and size is not None and not self._host.has_room_for_call():
             self._wake_in(_ROOM_SECONDS)
             return None, pin

@@ -229,7 +229,7 @@ class Waiter:
     is_early = False
 
     def __init__(self, scope: Scope) -> None:
-        self._scope = scope
+        self.scope = scope
         self.future: asyncio.Future[None] | None = None
         if is_blocking():
             self.thread, self._gate = threading.get_ident(), threading.Lock()
@@ -241,12 +241,12 @@ class Waiter:
         scope.waiters.add(self)
 
     def wake(self) -> None:
-        if self in self._scope.waiters:
-            self._scope.waiters.remove(self)
+        if self in self.scope.waiters:
+            self.scope.waiters.remove(self)
             if self.future:
-                self._scope.activity.wake_task(self.future)
+                self.scope.activity.wake_task(self.future)
             else:
-                self._scope.activity.wake_thread(self.thread)
+                self.scope.activity.wake_thread(self.thread)
                 self._gate.release()
 
     async def wait(self) -> None:
@@ -256,4 +256,4 @@ class Waiter:
             if not self._gate.acquire(blocking=False):
                 with waiting_for_turn():
                     self._gate.acquire()
-            self._scope.activity.unblock()
+            self.scope.activity.unblock()

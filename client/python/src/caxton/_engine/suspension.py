@@ -1,5 +1,6 @@
 """Decides on what terms an idle run is suspended."""
 
+import asyncio
 import math
 import time
 from collections import deque
@@ -38,6 +39,10 @@ class Host:
 
     def cache_size(self) -> int | None:
         """Returns None if the handler cannot stay in the worker while its run is suspended."""
+        return None
+
+    def shared_loop(self) -> asyncio.AbstractEventLoop | None:
+        """Returns the event loop of the worker's async handlers."""
         return None
 
     def observer(self, invocation: Any) -> Observer | None:

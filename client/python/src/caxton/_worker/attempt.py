@@ -13,6 +13,7 @@ from caxton._failures.failed_entries import failed_entries
 from caxton._log import log, unwrap
 from caxton._protocol import Message, pb
 from caxton._runtime import Job, Promise, spawn, spawn_thread
+from caxton._worker import loop_deadlocks
 from caxton._worker.grant import HeldGrant
 from caxton._worker.lease import AgentLease
 from caxton._worker.slots import Served, Slots
@@ -99,6 +100,9 @@ class Attempt(Host):
     def cache_size(self) -> int | None:
         return self._slots.cache.size if self._slots.cache and not self._slots.draining else None
 
+    def shared_loop(self) -> asyncio.AbstractEventLoop | None:
+        return self._live.loop
+
     def observer(self, invocation: Invocation) -> Observer | None:
         return self._slots.observe(invocation) if self._slots.observe else None
 
@@ -170,12 +174,13 @@ class Attempt(Host):
 
     def _start(self, served: Served, loop: asyncio.AbstractEventLoop) -> None:
         blocking = served.blocking(self.grant) if callable(served.blocking) else served.blocking
-        work = self._handle(served, loop)
+        self._live.loop = loop
+        loop_deadlocks.is_async[self._live] = not blocking
+        work = self._handle(served)
         self.job = spawn_thread(work) if blocking else spawn(work, loop)
 
-    async def _handle(self, served: Served, loop: asyncio.AbstractEventLoop) -> bytes | None:
+    async def _handle(self, served: Served) -> bytes | None:
         live, run = self._live, Run(self._live, self.grant)
-        live.loop = loop
         with _trace.resumed(self.grant):
             if not self._slots.cache:  # A stateful agent completes its turns itself.
                 return await live.around(lambda: served.handler(run))

@@ -1,0 +1,128 @@
+"""A blocking durable wait in async code must not stop the handlers that share its event loop."""
+
+import asyncio
+
+import pytest
+from test_blocked_loop import on_a_pool
+from test_langgraph_serving import parallel
+
+from caxton import RunFailed, current_run, worker
+from caxton.langgraph import serve_graph
+
+
+@pytest.fixture
+def paid():
+    return []
+
+
+@pytest.fixture
+def pay(app, paid):
+    @app.task()
+    async def pay(run, cents: int) -> int:
+        await run.effect("pay", lambda _: paid.append(cents))
+        return cents
+
+    return pay
+
+
+@pytest.mark.parametrize("width", [1, 3])
+def test_a_handler_gets_the_results_of_async_children(app, pay, paid, width):
+    quoted = []
+
+    @app.task(attempts=1)
+    async def order(run):
+        async def buy(cents):
+            return run.sync.call(f"buy-{cents}", pay, cents)
+
+        await run.step("quote", quoted.append, 1)
+        return await asyncio.gather(*map(buy, range(width)))
+
+    with app.worker():
+        assert order.submit_sync().result_sync(20) == paid == [*range(width)]
+    assert quoted == [1]
+
+
+def test_other_handlers_run_while_one_waits_for_a_person(app, pay):
+    @app.task()
+    async def order(run):
+        return bool(run.sync.approve("approve", "Pay?"))
+
+    with app.worker():
+        question = (handle := order.submit_sync()).question_sync()
+        assert pay.submit_sync(5).result_sync(20) == 5
+        handle.answer_sync(question, "yes")
+        assert handle.result_sync(20)
+
+
+@pytest.mark.long
+def test_a_handler_waits_for_an_async_child_beside_a_running_effect(app, pay, paid):
+    async def notify(call):
+        paid.append("notice")
+        await asyncio.sleep(1)
+
+    @app.task(attempts=1)
+    async def order(run):
+        notice = await run.start_effect("notify", notify)
+        await run.sleep("pause", 0.2)
+        cents = run.sync.call("buy", pay, 5)
+        await notice
+        return cents
+
+    with app.worker():
+        assert order.submit_sync().result_sync(40) == 5
+    assert paid == ["notice", 5]
+
+
+WAITS = {
+    "call": lambda run, pay: run.call("buy", pay, 5),
+    "all": lambda run, pay: run.all("all", run.start("buy", pay, 5)),
+    "any": lambda run, pay: run.any("any", run.start("buy", pay, 5)),
+    "pool": lambda run, pay: on_a_pool(lambda: run.call("buy", pay, 5)),
+}
+
+
+@pytest.mark.parametrize("place", ["step", pytest.param("node", marks=pytest.mark.long)])
+@pytest.mark.parametrize(
+    "wait", ["call", *(pytest.param(each, marks=pytest.mark.long) for each in [*WAITS][1:])]
+)
+def test_a_deadlock_inside_a_call_fails_the_run(app, monkeypatch, pay, paid, place, wait):
+    monkeypatch.setattr(worker, "_BLOCKED_SECONDS", 1)
+    is_repaired = False
+
+    async def buy(state):
+        if is_repaired:
+            await asyncio.to_thread(WAITS[wait], current_run().sync, pay)
+        else:
+            WAITS[wait](current_run().sync, pay)
+
+    async def handler(run, state: dict):
+        await run.step("outer", buy, state)
+
+    graph = parallel(buy=buy).compile()
+    order = app.task(handler) if place == "step" else serve_graph(app, graph, name="order")
+    with app.worker():
+        handle = order.submit_sync({"items": []})
+        with pytest.raises(RunFailed, match="blocks the event loop"):
+            handle.result_sync(20)
+        is_repaired = True
+        handle.resume_sync()
+        handle.result_sync(20)
+    assert paid == [5]
+
+
+@pytest.mark.long
+def test_a_wait_that_can_end_is_not_rejected(app, monkeypatch, pay):
+    monkeypatch.setattr(worker, "_BLOCKED_SECONDS", 1)
+    blocking_child = app.task(name="blocking")(lambda run: run.sleep("pause", 4))
+
+    async def buy(run):
+        child = run.start("buy", pay, 5)
+        run.call("other", blocking_child)
+        return run.any("race", child, run.start_sleep("deadline", 3)).key
+
+    @app.task()
+    async def order(run):
+        return await run.step("outer", buy, run.sync)
+
+    with app.worker():
+        assert order.submit_sync().result_sync(30) == "outer/deadline"
