@@ -37,13 +37,14 @@ class EngineTest {
   private final BlockingQueue<Runnable> writes = new LinkedBlockingQueue<>();
   private final BodyMemory bodyMemory = new BodyMemory(10 * EVENT_BYTES);
   private SnapshotStore store;
+  private Snapshots snapshots;
   private Engine engine;
 
   @BeforeEach
   void make() throws IOException {
     ReentrantLock stateLock = new ReentrantLock();
     store = SnapshotStore.open(directory);
-    Snapshots snapshots =
+    snapshots =
         new Snapshots(
             store,
             Limits.BUILT_IN,
@@ -118,6 +119,21 @@ class EngineTest {
     applying.join();
     assertThat(engine.position()).isEqualTo(next);
     assertThat(bodyMemory.bytes()).isLessThan(9 * EVENT_BYTES);
+  }
+
+  @Test
+  void shouldNotCountASnapshotThatAShutdownInterruptsAsFailed() {
+    // given
+    snapshots.begin(new LogPosition(1, 1), new StateMachine(Limits.BUILT_IN));
+
+    // when
+    Thread.currentThread().interrupt();
+    writes.remove().run();
+
+    // then
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(store.newest()).isEmpty();
+    assertThat(snapshots.failures().last()).isEmpty();
   }
 
   private static Command.Builder event() {
