@@ -154,6 +154,35 @@ def test_asyncio_run_fails_the_run_if_an_effect_needs_a_cancelled_task(app, monk
 
 
 @pytest.mark.long
+def test_asyncio_run_limits_an_effect_of_a_cancelled_tasks_cleanup(app, monkeypatch):
+    monkeypatch.setattr(private_loops, "_WAIT_SECONDS_MAX", 2)
+    has_begun, is_cancelled = asyncio.Event(), asyncio.Event()
+
+    async def reserve(_):
+        has_begun.set()
+        await is_cancelled.wait()
+
+    async def release(_):
+        await asyncio.sleep(10)
+
+    async def book(run):
+        try:
+            await run.effect("reserve", reserve)
+        finally:
+            is_cancelled.set()
+            await run.effect("release", release)
+
+    async def tools(run):
+        booking = asyncio.create_task(book(run))
+        await has_begun.wait()
+        return booking.done()
+
+    buy = app.task(name="buy")(lambda run: asyncio.run(tools(run.aio)))
+    with app.worker(), pytest.raises(RunFailed, match="'release' had not ended"):
+        buy.submit_sync().result_sync(20)
+
+
+@pytest.mark.long
 def test_asyncio_run_interrupts_the_losing_step_of_a_race(app):
     async def race(run):
         steps = [await run.start_step(f"quote-{n}", asyncio.sleep, n, n) for n in (0, 60)]

@@ -32,7 +32,7 @@ def watch_private_loops(calling_invocation: Callable[[], Invocation | None]) -> 
     plain = runners._cancel_all_tasks
 
     def cancel_all_tasks(loop: asyncio.AbstractEventLoop) -> None:
-        if (live := calling_invocation()) and _calls_on(live, loop):
+        if (live := calling_invocation()) and _calls_on(live, live.scope(), loop):
             # The extra task exists in only some passes, so it must not change the caller's place.
             copy_context().run(loop.run_until_complete, _finish(live, loop))
         plain(loop)
@@ -40,24 +40,25 @@ def watch_private_loops(calling_invocation: Callable[[], Invocation | None]) -> 
     runners._cancel_all_tasks = cancel_all_tasks
 
 
-def _calls_on(live: Invocation, loop: asyncio.AbstractEventLoop) -> dict[Operation, Job[None]]:
+def _calls_on(
+    live: Invocation, scope: Scope, loop: asyncio.AbstractEventLoop
+) -> dict[Operation, Job[None]]:
     with live.lock:
-        jobs = {each: each.job for each in live.scope().running}
+        jobs = {each: each.job for each in scope.running}
     return {each: job for each, job in jobs.items() if job and job._loop is loop and not job.done}
 
 
 async def _finish(live: Invocation, loop: asyncio.AbstractEventLoop) -> None:
-    scope, calls = live.scope(), _calls_on(live, loop)
+    calls = _calls_on(live, scope := live.scope(), loop)
     spared = {asyncio.current_task(), *(job._task for job in calls.values())}
     tasks = (asyncio.all_tasks(loop) & set(scope.activity.tasks)) - spared
     for task in tasks:
         task.cancel()
     # The timer is not the handler's, so it must not be recorded.
-    limit = Context().run(lambda: loop.call_later(_WAIT_SECONDS_MAX, _give_up, live, scope, calls))
+    limit = Context().run(lambda: loop.call_later(_WAIT_SECONDS_MAX, _give_up, live, scope, loop))
     if tasks:
         await asyncio.wait(tasks)
-    while not scope.closed and (running := _calls_on(live, loop)):
-        calls |= running
+    while not scope.closed and (running := _calls_on(live, scope, loop)):
         with live.lock:
             for loser in (each for each in running if each.racing):
                 loser.abandon()
@@ -66,8 +67,7 @@ async def _finish(live: Invocation, loop: asyncio.AbstractEventLoop) -> None:
     limit.cancel()
 
 
-def _give_up(live: Invocation, scope: Scope, calls: dict[Operation, Job[None]]) -> None:
-    for operation, job in calls.items():
-        if not job.done:
-            live.fail(FinalFailure(_UNFINISHED.format(operation.key, _WAIT_SECONDS_MAX)), scope)
-            job.cancel()
+def _give_up(live: Invocation, scope: Scope, loop: asyncio.AbstractEventLoop) -> None:
+    for operation, job in _calls_on(live, scope, loop).items():
+        live.fail(FinalFailure(_UNFINISHED.format(operation.key, _WAIT_SECONDS_MAX)), scope)
+        job.cancel()
