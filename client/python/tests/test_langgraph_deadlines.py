@@ -2,7 +2,7 @@
 
 import asyncio
 import time
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import ThreadPoolExecutor, as_completed
 from contextlib import suppress
 from contextvars import Context
 
@@ -242,3 +242,28 @@ def test_an_outcome_does_not_wait_for_a_loop_that_is_closed_or_blocked(app, monk
     served = serve_graph(app, parallel(node=node).compile(), name="g")
     with app.worker():
         assert served.submit_sync(EMPTY).result_sync(20)["items"] == []
+
+
+@pytest.mark.long
+def test_a_deadline_that_passes_in_the_body_of_a_threads_loop_expires_again(app):
+    paid = []
+
+    def quote(name):
+        until(lambda: name == "ann" or paid)
+        return name
+
+    def buy(state):
+        run, names = current_run().sync, []
+        with ThreadPoolExecutor() as pool:
+            jobs = [pool.submit(run.step, name, quote, name) for name in ("ann", "bob")]
+            with suppress(TimeoutError):
+                for job in as_completed(jobs, 1):
+                    names.append(job.result())
+                    run.step(f"check-{names[-1]}", time.sleep, 1.1)
+            run.effect(f"pay-{max(names)}", lambda _: paid.append(max(names)))
+        replay(run)
+
+    served = serve_graph(app, parallel(buy=buy).compile(), name="g")
+    with app.worker():
+        served.submit_sync(EMPTY).result_sync(30)
+    assert paid == ["ann"]
