@@ -267,3 +267,27 @@ def test_a_deadline_that_passes_in_the_body_of_a_threads_loop_expires_again(app)
     with app.worker():
         served.submit_sync(EMPTY).result_sync(30)
     assert paid == ["ann"]
+
+
+@pytest.mark.long
+def test_saved_tasks_meet_their_deadline_on_a_blocked_loop(app):
+    paid = []
+
+    @task
+    async def quote(name):
+        return name
+
+    async def buy(state):
+        run, payee = current_run(), "fallback"
+        if run.attempt > 1:
+            block_loop_after(1)
+        with suppress(TimeoutError):
+            async with asyncio.timeout(1):
+                payee = min(await asyncio.gather(*map(quote, ["ann", "bob", "eve"])))
+        await run.effect(f"pay-{payee}", lambda _: paid.append(payee))
+        replay(run)
+
+    served = serve_graph(app, parallel(buy=buy).compile(), name="g")
+    with app.worker():
+        served.submit_sync(EMPTY).result_sync(30)
+    assert paid == ["ann"]

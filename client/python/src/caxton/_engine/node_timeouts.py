@@ -218,6 +218,11 @@ class NodeTimeouts:
             yield waiter
         self.observed(key)
 
+    def note_saved(self, key: str) -> None:
+        """The framework already has the result of this task, so deadlines wait for it."""
+        if wait := self.waits.get(key):
+            wait.is_replayed = not self.was_late(key)
+
     def waiting(self, key: str) -> contextlib.AbstractContextManager[None]:
         wait, branch = self.waits.get(key), current_branch()
         return branch.waiting(wait) if wait and branch else contextlib.nullcontext()

@@ -161,14 +161,15 @@ class Execution:
                 each.owner.tasks.keep_timeouts()
             node.owner.calls.start_flush()
 
-    def call(self, call: Call, start: Callable[[int], Any], is_async: bool) -> Any:
+    def call(self, call: Call, start: Callable[..., Any], is_async: bool) -> Any:
         slot, lifetime = self._claim(call), ExitStack()
         key, branch = self._begin_unit(slot, lifetime)
         hold = (
             (lambda: run_sync(self._timeouts.hold(key))) if self._timeouts.was_late(key) else None
         )
         tasks = current_node.get().owner.tasks
-        result = tasks.call(slot.number, partial(start, slot.number), is_async, hold)
+        begin = partial(start, slot.number, partial(self._timeouts.note_saved, key))
+        result = tasks.call(slot.number, begin, is_async, hold)
         result.branch, result.on_read = branch, partial(self._failed_calls.observe, key)
         if branch:
             branch.future = result

@@ -15,7 +15,7 @@ from dataclasses import replace
 from functools import cache, partial
 from importlib import import_module
 from importlib.metadata import version
-from inspect import signature, unwrap
+from inspect import isawaitable, signature, unwrap
 from types import CodeType, FunctionType
 from typing import Any
 
@@ -277,8 +277,8 @@ async def _run(
     node = None if is_call else loop.nodes.get(task.name)
 
     def call(function: Any, input: Any, **options: Any) -> Any:
-        def start(number: int) -> Any:
-            numbered = partial(_schedule, schedule, number)
+        def start(number: int, on_saved: Callable[[], None]) -> Any:
+            numbered = partial(_schedule, schedule, number, on_saved)
             return plain_call(function, input, schedule_task=numbered, **options)
 
         is_async = hasattr(loop, "__aenter__") and bool(asyncio._get_running_loop())
@@ -363,8 +363,19 @@ def _code(runnable: Any) -> CodeType | None:
     return getattr(function and unwrap(function), "__code__", None)
 
 
-def _schedule(plain: Callable[..., Any], number: int, parent: Any, _: int, call: Any) -> Any:
-    return plain(parent, number, call)
+def _schedule(
+    plain: Any, number: int, on_saved: Callable[[], None], parent: Any, _: int, call: Any
+) -> Any:
+    def check(task: Any) -> Any:
+        if task and task.writes:
+            on_saved()
+        return task
+
+    async def check_later() -> Any:
+        return check(await scheduled)
+
+    scheduled = plain(parent, number, call)
+    return check_later() if isawaitable(scheduled) else check(scheduled)
 
 
 def take_input(config: RunnableConfig) -> None:
