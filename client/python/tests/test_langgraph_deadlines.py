@@ -291,3 +291,35 @@ def test_saved_tasks_meet_their_deadline_on_a_blocked_loop(app):
     with app.worker():
         served.submit_sync(EMPTY).result_sync(30)
     assert paid == ["ann"]
+
+
+@pytest.mark.long
+def test_a_task_that_ends_as_a_deadline_expires_stays_on_its_side(app):
+    paid, may_end = [], asyncio.Event()
+
+    def slow_down(iterations):
+        may_end.set()
+        time.sleep(0.02)
+        if iterations:
+            handler_loop().call_soon(slow_down, iterations - 1)
+
+    @task
+    async def quote():
+        await may_end.wait()
+
+    async def nested(depth):
+        await (asyncio.gather(nested(depth - 1)) if depth else quote())
+
+    async def buy(state):
+        run = current_run()
+        if run.attempt == 1:
+            Context().run(handler_loop().call_later, 0.47, slow_down, 30)
+        done, _ = await asyncio.wait([job := asyncio.create_task(nested(7))], timeout=0.5)
+        await run.effect(f"pay-{len(done)}", lambda _: paid.append(len(done)))
+        await job
+        replay(run)
+
+    served = serve_graph(app, parallel(buy=buy).compile(), name="g")
+    with app.worker():
+        served.submit_sync(EMPTY).result_sync(30)
+    assert len(paid) == 1

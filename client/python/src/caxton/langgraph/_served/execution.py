@@ -169,7 +169,7 @@ class Execution:
         )
         tasks = current_node.get().owner.tasks
         begin = partial(start, slot.number, partial(self._timeouts.note_saved, key))
-        result = tasks.call(slot.number, begin, is_async, hold)
+        result = tasks.call(slot.number, begin, is_async, hold, self._timeouts.waits.get(key))
         result.branch, result.on_read = branch, partial(self._failed_calls.observe, key)
         if branch:
             branch.future = result

@@ -16,7 +16,8 @@ from copy import deepcopy
 from functools import partial
 from typing import Any
 
-from caxton._engine.branches import Branch
+from caxton._engine.branches import Branch, Wait
+from caxton._engine.node_deadlines import let_deadlines_pass
 from caxton._engine.places import note_poll
 from caxton._engine.polls import NodeFuture
 from caxton._runtime import post, run_sync
@@ -83,7 +84,12 @@ class TaskOrder:
         self._given_up: dict[int, float] = {}
 
     def call(
-        self, number: int, start: Callable[[], Any], is_async: bool, hold: Callable[[], None] | None
+        self,
+        number: int,
+        start: Callable[[], Any],
+        is_async: bool,
+        hold: Callable[[], None] | None,
+        wait: Wait | None,
     ) -> Any:
         """`hold` blocks for as long as the call must not begin."""
         begun = time.monotonic()
@@ -113,7 +119,7 @@ class TaskOrder:
                 give_up()
                 self._end(number, outer)
 
-        outer.on_timeout = give_up
+        outer.on_timeout, outer.node_wait = give_up, wait
         outer.add_done_callback(done)
         with self._lock:
             self._open[number] = outer
@@ -160,6 +166,8 @@ class TaskOrder:
             # If this write fails, so does the node's own.
             with suppress(Exception):
                 run_sync(self._calls.flush())
+            if (wait := outer.node_wait) and not outer.cancelled():
+                run_sync(let_deadlines_pass(wait.branch, wait))
             if isinstance(outer, asyncio.Future):
                 post(outer.get_loop(), _settle, outer, inner)
             else:
