@@ -8,8 +8,9 @@ from concurrent import futures
 from contextlib import suppress
 
 import pytest
+from waiting import until
 
-from caxton import RetryAfter, RunFailed, SyncRun
+from caxton import RetryAfter, RunFailed, SyncRun, current_run
 from caxton._engine import divergence, order
 
 
@@ -242,3 +243,45 @@ def test_generated_waits_of_every_kind_pay_once(app, how, seed):
 
     with app.worker():
         assert buy.call_sync() == sorted(paid)
+
+
+@pytest.mark.parametrize(
+    "place", ["handler", *(pytest.param(p, marks=pytest.mark.long) for p in ("thread", "node"))]
+)
+@pytest.mark.parametrize("body", ["step", pytest.param("plain", marks=pytest.mark.long)])
+def test_as_completed_ends_alike_if_its_time_runs_out_in_the_loop(app, place, body):
+    seen, paid, is_checking = [], [], threading.Event()
+
+    def quote(name):
+        until({"ann": lambda: True, "bob": is_checking.is_set, "eve": lambda: paid}[name])
+        return name
+
+    def check(name):
+        is_checking.set()
+        time.sleep(1.1 * (name == "ann"))
+
+    def buy(run):
+        seen.append(names := [])
+        with futures.ThreadPoolExecutor() as pool:
+            jobs = [pool.submit(run.step, name, quote, name) for name in ("ann", "bob", "eve")]
+            with suppress(futures.TimeoutError):
+                for job in futures.as_completed(jobs, 1):
+                    names.append(name := job.result())
+                    run.step(f"check-{name}", check, name) if body == "step" else check(name)
+            run.effect(f"pay-{len(names)}", lambda _: paid.append(len(names)))
+        if len(seen) == 1:
+            raise RetryAfter(0)
+
+    def handler(run, _: dict):
+        with futures.ThreadPoolExecutor(1) as pool:
+            pool.submit(buy, run).result() if place == "thread" else buy(run)
+
+    if place == "node":
+        graphs = pytest.importorskip("test_langgraph_serving")
+        graph = graphs.parallel(buy=lambda _: buy(current_run().sync)).compile()
+        function = graphs.serve_graph(app, graph, name="buy")
+    else:
+        function = app.task(handler)
+    with app.worker():
+        function.submit_sync({"items": []}).result_sync(20)
+    assert len(paid) == 1 and seen[0] == seen[1]

@@ -210,7 +210,7 @@ class Detours:
         if not self._can_record() or not (timeout := BranchTimeout(self._live, _PREFIX)).key:
             return False
         rest = 0 if timeout.recorded else expiry.seconds
-        if expiry.extensible and extend(expiry.wait, timeout.is_early, rest):
+        if extend(expiry.wait, timeout.is_early, rest):
             return True
         if timeout.is_overtaken(expiry.wait):
             return True
@@ -222,18 +222,18 @@ class Detours:
 
     def thread_expired(self, expiry: Expiry) -> bool:
         """The same for the handler's own thread, which may poll for long."""
-        if extend(expiry.wait, lambda: self._holds(expiry.extensible), min(expiry.seconds, 1)):
+        if extend(expiry.wait, self._holds, min(expiry.seconds, 1)):
             return True
         self._thread_timed_out(expiry.seconds)
         return False
 
-    def _holds(self, extensible: bool) -> bool:
+    def _holds(self) -> bool:
         entries, position = self._live.history.entries, self._scope.queue.position
         last = entries.get(self._last_timeout)
         if self._thread_key() in entries or (last and last.outcome == position):
             return False  # It expired here before.
         own = not self._scope.owner and self._scope.activity.is_reader() and self._can_record()
-        return own and self._live.divergence.holds_timeout(extensible)
+        return own and self._live.divergence.holds_timeout()
 
     def _thread_key(self) -> str:
         stem = f"{_PREFIX}{self._scope.queue.position}-thread"

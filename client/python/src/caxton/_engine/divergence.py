@@ -71,18 +71,15 @@ class DivergenceGuard:
                     self.replay_again(self._root, problem)
                     raise FinalFailure(problem)
 
-    def holds_timeout(self, extensible: bool) -> bool:
+    def holds_timeout(self) -> bool:
         """Whether the handler's thread once observed more of its threads before it continued."""
         with self._scheduler.lock:
             queue = self._root.queue
             missing, own = queue.missing(), next(queue.missing_own(), None)
             if not missing or not own or own.origin.turn <= queue.position + 1:
                 return False
-            if not extensible:
-                # If this returns, the next operation shows whether the thread was only polling.
-                self.replay_again(self._root, f"'{missing.key}' was not reached in time")
             self.extended = True
-            return extensible and queue.holds_deadline(missing)
+            return queue.holds_deadline(missing)
 
     def check_extension(self, key: str) -> None:
         """The key is that of the thread's next operation, or empty if the handler has returned."""

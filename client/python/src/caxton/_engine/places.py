@@ -52,8 +52,6 @@ class Expiry(NamedTuple):
     seconds: float
     # Continues it for so many seconds, and returns whether it has got its result.
     wait: Callable[[float], bool]
-    # Otherwise its caller checks the deadline itself.
-    extensible: bool
 
 
 class Place(NamedTuple):

@@ -3,8 +3,10 @@
 import queue
 import sys
 import threading
-from concurrent.futures import Future
+import time
+from concurrent.futures import Future, _base
 from functools import cache, wraps
+from types import SimpleNamespace
 from typing import Any, cast
 
 from caxton._engine.loop_hooks import Watcher, current_activity
@@ -12,6 +14,8 @@ from caxton._engine.node_deadlines import ends_in_time
 from caxton._engine.places import Expiry, current_branch, fork_thread, waiting_site
 from caxton._engine.thread_hooks import handler_context, has_branches, starter, submitter
 from caxton._engine.wake_order import ConditionWait
+
+_LAST_WAIT_SECONDS = 0.01
 
 
 @cache
@@ -53,10 +57,7 @@ def watch_waits() -> None:
             # A notification is lost if it arrives just as a wait expires.
             return _is_ready(owner, is_get) or wait_in_order(condition, seconds)
 
-        several = (
-            caller.f_code.co_name == "as_completed" and len(caller.f_locals.get("pending", ())) > 1
-        )
-        expiry = Expiry(condition, max(timeout, 0), longer, extensible=not several)
+        expiry = Expiry(condition, max(timeout, 0), longer)
         # Other waits may be those of a limiter, which differ from pass to pass.
         joins = is_event or is_get or caller.f_globals.get("__name__") == Future.__module__
         return _expired(activity, expiry, joins, owner)
@@ -72,10 +73,27 @@ def watch_waits() -> None:
         if thread in activity.started:
             condition = threading.Condition()
             with condition:
-                _expired(activity, Expiry(condition, max(timeout, 0), longer, True), True, thread)
+                _expired(activity, Expiry(condition, max(timeout, 0), longer), True, thread)
 
     threading.Condition.wait = wait  # type: ignore[method-assign, assignment]
     threading.Thread.join = join  # type: ignore[method-assign, assignment]
+    vars(_base)["time"] = SimpleNamespace(monotonic=_clock_of_futures)
+
+
+def _clock_of_futures() -> float:
+    """Makes a handler's `as_completed` wait briefly for the next result before it times out.
+
+    If the time ran out in the body of the caller's loop, no wait would record that timeout.
+    """
+    now, frame = time.monotonic(), sys._getframe(1)
+    if frame.f_code.co_name != "as_completed" or not _handlers_activity():
+        return now
+    names = frame.f_locals
+    waiter, left = names.get("waiter"), len(names.get("pending", ()))
+    if not waiter or getattr(waiter, "_caxton_left", None) == left:
+        return now
+    waiter._caxton_left = left
+    return min(now, float(names["end_time"]) - _LAST_WAIT_SECONDS)
 
 
 def _handlers_activity() -> Watcher | None:

@@ -6,7 +6,6 @@ Programs have already imported these functions by name, so the function objects 
 import asyncio
 import math
 import sys
-import time
 from collections import deque
 from collections.abc import Awaitable, Callable, Iterable, Iterator
 from concurrent import futures
@@ -14,7 +13,6 @@ from functools import cache, partial
 from types import FunctionType
 from typing import Any
 
-from caxton._engine.places import current_branch, waiting_site
 from caxton._runtime import run_sync
 from caxton.langgraph._served.hooks import host
 from caxton.langgraph._served.host import Choose
@@ -118,20 +116,7 @@ def _as_completed_on_thread(plain: Any, fs: Any, timeout: float | None = None) -
     if not (racing := _racing()):
         return plain(fs, timeout)
     order = _Order(racing(members := list(fs)))
-    return _in_order(plain(members, timeout), order, math.inf if timeout is None else timeout)
-
-
-def _in_order(finished: Iterator[Any], order: _Order, seconds: float) -> Iterator[Any]:
-    deadline, is_overdue = time.monotonic() + seconds, False
-    try:
-        for member in finished:
-            yield run_sync(order.next(member))
-            is_overdue = time.monotonic() > deadline
-    except futures.TimeoutError:
-        # The time ran out in the body of the caller's loop, so no wait has reported it.
-        if is_overdue and (branch := current_branch()):
-            branch.expire(waiting_site())
-        raise
+    return (run_sync(order.next(member)) for member in plain(members, timeout))
 
 
 def _as_completed(plain: Any, fs: Any, **options: Any) -> Any:
