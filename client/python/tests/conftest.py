@@ -11,6 +11,8 @@ import caxton
 pytest_plugins = ["caxton.testing.plugin"]
 
 PROJECT = Path(__file__).resolve().parents[1]
+ADAPTER_TESTS = "langgraph|openai_agents|pydantic_ai|test_agent_"
+TIMER_TESTS = "blocked_loop|forked_children|passed_branches|plain_timers|timed_joins|tool_timeouts"
 
 os.environ.setdefault("CAXTON_COMMAND", str(PROJECT.parents[1] / "bin/caxton"))
 os.environ.setdefault("CAXTON_SERVER_HEAP", "384m")
@@ -27,18 +29,18 @@ os.environ.update(
 )
 
 
-def is_adapter_variant(item):
-    """Whether this is one of several hand-written cases that run a framework on a server."""
+def is_slow_variant(item):
+    """Whether this is one of several hand-written cases that run a framework or a timer."""
     cases = getattr(item, "callspec", None)
-    is_adapter = re.search("langgraph|openai_agents|pydantic_ai|test_agent_", item.nodeid)
+    is_slow = re.search(f"{ADAPTER_TESTS}|{TIMER_TESTS}", item.nodeid)
     is_variant = cases and "seed" not in cases.params and "_docs" not in item.path.name
-    return is_adapter and is_variant and "caxton_server" in item.fixturenames
+    return is_slow and is_variant and "caxton_server" in item.fixturenames
 
 
 def pytest_collection_modifyitems(items):
     sampled = set()
     for item in items:
-        if is_adapter_variant(item) and not item.get_closest_marker("long"):
+        if is_slow_variant(item) and not item.get_closest_marker("long"):
             if item.function in sampled:
                 item.add_marker("long")
             sampled.add(item.function)

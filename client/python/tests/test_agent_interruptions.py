@@ -9,6 +9,7 @@ from caxton import RetryAfter, RunFailed
 from caxton._engine import pauses, unwinding
 
 
+@pytest.mark.long
 def test_a_tool_that_starts_after_its_attempt_has_ended_keeps_its_changes(
     app, adapter, monkeypatch
 ):

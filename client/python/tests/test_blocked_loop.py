@@ -351,6 +351,7 @@ def test_a_wait_for_something_else_does_not_release_the_tasks_own_job(app, way):
     assert paid == ["primary"]
 
 
+@pytest.mark.long
 def test_the_reader_of_a_blocking_stream_is_not_overtaken_by_its_own_job(app):
     paid, fail = [], fail_once(ConnectionError())
     inner = parallel(search=lambda _: {"items": ["found"]}).compile()
@@ -435,6 +436,7 @@ def test_a_callback_blocks_the_loop_while_other_steps_finish(app):
 
 
 @pytest.mark.parametrize("way", ["race", "starter"])
+@pytest.mark.long
 def test_a_wait_that_a_working_job_ends_releases_nothing(app, way):
     paid, fail, seconds = [], fail_once(ConnectionError()), [2.5]
 

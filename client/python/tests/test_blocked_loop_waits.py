@@ -81,10 +81,8 @@ WAITS = {
 }
 
 
-@pytest.mark.parametrize("place", ["step", pytest.param("node", marks=pytest.mark.long)])
-@pytest.mark.parametrize(
-    "wait", ["call", *(pytest.param(each, marks=pytest.mark.long) for each in [*WAITS][1:])]
-)
+@pytest.mark.parametrize("place", ["step", "node"])
+@pytest.mark.parametrize("wait", WAITS)
 def test_a_deadlock_inside_a_call_fails_the_run(app, monkeypatch, pay, paid, place, wait):
     monkeypatch.setattr(worker, "_BLOCKED_SECONDS", 1)
     is_repaired = False

@@ -130,6 +130,7 @@ def test_a_wait_in_a_pool_fails_instead_of_hanging(app, ledger, in_effect):
     assert len(ledger.items()) == len(set(ledger.items()))
 
 
+@pytest.mark.long
 def test_a_pool_runs_async_code_long_pauses_and_children(app, ledger):
     @app.task
     def echo(run, value):

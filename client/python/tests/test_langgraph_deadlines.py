@@ -183,6 +183,7 @@ async def by_completion(jobs, seconds):
 @pytest.mark.parametrize("seconds", [1, 1.011, 1.022])
 @pytest.mark.parametrize("way", [by_completion, by_waiting])
 @pytest.mark.parametrize("kind", ["step", "nested", "task"])
+@pytest.mark.long
 def test_results_that_arrive_around_a_deadline_stay_on_their_side(app, kind, way, seconds):
     seen, is_over = [], asyncio.Event()
 

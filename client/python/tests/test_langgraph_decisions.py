@@ -328,6 +328,7 @@ def test_a_recorded_time_is_no_change_when_it_has_aged(app, monkeypatch):
     assert replayed(app, Session, stamp, dict, checkpointer=False) == {"created": created}
 
 
+@pytest.mark.long
 def test_a_reused_fan_out_loads_its_checkpoint_once(app, monkeypatch):
     class Parts(TypedDict):
         parts: Annotated[list, operator.add]

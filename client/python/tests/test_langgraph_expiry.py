@@ -34,6 +34,7 @@ def saver(app, monkeypatch):
     return CaxtonSaver(app.client, ttl=DAY)
 
 
+@pytest.mark.long
 def test_only_idle_threads_expire(app, saver, caxton_server, monkeypatch):
     graph, written = chain((1000, 1000), "x").compile(saver), []
     for name in ("t", "idle", "unread"):

@@ -78,6 +78,7 @@ def test_a_retry_continues_the_memory_of_a_subgraph(app, seed):
     assert memories[-2:] == [[f"{name}-{n}" for n in range(2 * TURNS)] for name in "ab"]
 
 
+@pytest.mark.long
 def test_a_left_over_subgraph_does_not_rewind_the_memory(app):
     pay, delays = Provider("mail"), [0.6]
 
@@ -158,6 +159,7 @@ def test_another_input_after_an_answer_fails_the_run(app):
 
 
 @pytest.mark.parametrize("turn", [pytest.param(0, marks=pytest.mark.long), 1])
+@pytest.mark.long
 def test_a_fork_has_the_memory_of_its_starting_point(app, turn):
     pay, rejections = Provider(), 0
     memory = instalments(pay, "a")

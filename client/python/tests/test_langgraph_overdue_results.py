@@ -159,6 +159,7 @@ def decide_twice(app, timer, polls, steps, own_seconds=(0, 0), in_task=False):
 @pytest.mark.parametrize(
     ("timer", "polls", "steps"), [(count_polls, 12, 1), (wait_once, 5, 4), (warn_between, 3, 1)]
 )
+@pytest.mark.long
 def test_every_timeout_before_a_result_expires_again(app, timer, polls, steps):
     assert decide_twice(app, timer, polls, steps) == []
 
@@ -175,6 +176,7 @@ def test_a_node_pays_on_one_branch_whatever_its_own_timing(app, seed):
 
 
 @pytest.mark.parametrize("kind", ["task", "subgraph"])
+@pytest.mark.long
 def test_a_poll_need_not_recur_before_a_finished_call(app, kind):
     paid, is_late = [], asyncio.Event()
 
@@ -198,6 +200,7 @@ def test_a_poll_need_not_recur_before_a_finished_call(app, kind):
 
 
 @pytest.mark.parametrize("timer", [wait_for, wait_without_cancelling])
+@pytest.mark.long
 def test_another_timeout_does_not_count_as_the_recorded_one(app, timer):
     paid, is_late = [], asyncio.Event()
 
@@ -256,6 +259,7 @@ def test_a_poll_that_gives_up_sooner_does_not_pay_on_its_other_branch(app):
     assert paid == ["full"]
 
 
+@pytest.mark.long
 def test_a_quick_poll_takes_about_as_many_turns_again(app):
     turns = []
 

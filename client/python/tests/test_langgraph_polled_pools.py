@@ -50,6 +50,7 @@ def test_a_pool_of_tasks(app, reports):
     assert sorted(reported) == ([*DURATIONS] if reports else [])
 
 
+@pytest.mark.long
 def test_a_pool_of_threads(app):
     paid, has_overtaken = [], threading.Event()
 
@@ -75,6 +76,7 @@ def test_a_pool_of_threads(app):
     assert sorted(paid) == [*DURATIONS]
 
 
+@pytest.mark.long
 def test_a_rejection_ends_the_run_while_a_thread_is_held_back(app):
     paid = []
 
@@ -94,6 +96,7 @@ def test_a_rejection_ends_the_run_while_a_thread_is_held_back(app):
     assert paid == ["b", "c"]
 
 
+@pytest.mark.long
 def test_a_job_without_operations_may_overtake_one_that_is_held_back(app):
     paid = []
 
@@ -117,6 +120,7 @@ def test_a_job_without_operations_may_overtake_one_that_is_held_back(app):
     assert paid == ["b", "a"]
 
 
+@pytest.mark.long
 def test_an_earlier_result_does_not_let_a_pool_give_up_sooner(app):
     paid = []
 

@@ -246,6 +246,7 @@ def test_a_timeout_expires_again_although_the_job_has_a_longer_one(app):
     run_twice(app, [[(timer, kind)] for kind in KINDS])
 
 
+@pytest.mark.long
 def test_a_job_meets_its_own_deadline_if_the_nodes_timeout_does_not_recur(app):
     paid, is_late = [], asyncio.Event()
 

@@ -304,6 +304,7 @@ def test_generated_races_report_the_same_order(app, monkeypatch, seed, policy):
     assert passes == [passes[0]] * 2
 
 
+@pytest.mark.long
 def test_an_async_node_waits_for_the_winner_of_its_pool_to_reach_its_last_step(app, monkeypatch):
     monkeypatch.setattr(blocked_loops, "_SILENT_SECONDS", 0.3)
     paid, rounds, fail = [], [], fail_once(ConnectionError())

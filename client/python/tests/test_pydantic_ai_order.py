@@ -136,6 +136,7 @@ def test_streamed_runs_behind_a_semaphore_with_changing_prompts(app):
 
 
 @pytest.mark.parametrize("prompt", ["{name}", pytest.param("{name} at {time}", marks=long)])
+@pytest.mark.long
 def test_a_loop_over_a_set_continues_in_another_order(app, prompt):
     agent = durable(scripted(log := []))
 

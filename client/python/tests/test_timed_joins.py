@@ -245,10 +245,8 @@ def test_generated_waits_of_every_kind_pay_once(app, how, seed):
         assert buy.call_sync() == sorted(paid)
 
 
-@pytest.mark.parametrize(
-    "place", ["handler", *(pytest.param(p, marks=pytest.mark.long) for p in ("thread", "node"))]
-)
-@pytest.mark.parametrize("body", ["step", pytest.param("plain", marks=pytest.mark.long)])
+@pytest.mark.parametrize("place", ["handler", "thread", "node"])
+@pytest.mark.parametrize("body", ["step", "plain"])
 def test_as_completed_ends_alike_if_its_time_runs_out_in_the_loop(app, place, body):
     seen, paid, is_checking = [], [], threading.Event()
 
