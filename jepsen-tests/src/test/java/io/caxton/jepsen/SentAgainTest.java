@@ -34,7 +34,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * restart of all nodes or an installed snapshot, gets its first answer, refusals included.
  */
 @Tag("consensus")
-@Tag("long")
+@Tag("slow")
 class SentAgainTest {
   @RegisterExtension final Clusters clusters = new Clusters();
 
