@@ -1,6 +1,7 @@
 """A blocking durable wait in async code must not stop the handlers that share its event loop."""
 
 import asyncio
+from contextlib import suppress
 
 import pytest
 from test_blocked_loop import on_a_pool
@@ -124,3 +125,54 @@ def test_a_wait_that_can_end_is_not_rejected(app, monkeypatch, pay):
 
     with app.worker():
         assert order.submit_sync().result_sync(30) == "outer/deadline"
+
+
+def test_a_timer_ends_while_the_result_of_another_task_is_stuck_on_the_loop(app):
+    @app.task()
+    async def order(run):
+        has_ended = asyncio.Event()
+
+        async def quote():
+            has_ended.set()
+
+        await run.step("begin", int)
+        job = asyncio.create_task(run.step("quote", quote))
+        await has_ended.wait()
+        while not run._live.scheduler.writes and not job.done():
+            await asyncio.sleep(0)
+        await asyncio.sleep(0)
+        for key in "ab":
+            run.sync.sleep(key, 0.1)
+        await job
+
+    with app.worker():
+        order.submit_sync().result_sync(15)
+
+
+def test_short_sleeps_need_no_replay(app):
+    passes = []
+
+    @app.task()
+    async def poll(run):
+        passes.append(1)
+        for number in range(5):
+            run.sync.sleep(f"pause-{number}", 0.01)
+
+    with app.worker():
+        poll.submit_sync().result_sync(20)
+    assert len(passes) < 3
+
+
+@pytest.mark.long
+def test_a_timeout_ends_a_loop_of_blocking_sleeps(app):
+    @app.task()
+    async def poll(run):
+        with suppress(TimeoutError):
+            async with asyncio.timeout(2):
+                for number in range(4):
+                    run.sync.sleep(f"pause-{number}", 1.5)
+                    await run.step(f"ask-{number}", int)
+                return "finished"
+
+    with app.worker():
+        assert poll.submit_sync().result_sync(20) is None

@@ -19,11 +19,14 @@ from caxton._engine.order import Stall
 from caxton._engine.scope import Operation, Scope, Waiter
 from caxton._engine.thread_hooks import Joiners
 from caxton._engine.thread_waits import awaited_by, is_waiting
+from caxton._protocol import pb
 from caxton._runtime import post
 
 # If a task waits for another thread, only the silence of its loop shows that.
 _SILENT_SECONDS = 4
 CHECK_SECONDS = 0.5
+# A shorter sleep is not worth a replay.
+_SHORT_SLEEP_SECONDS = 0.5
 Loop = asyncio.AbstractEventLoop
 
 
@@ -106,12 +109,16 @@ class BlockedLoops:
                     found.append(Blocker(loop, thread, task, set(), -math.inf))
         return found
 
-    def is_frozen(self, root: Scope, loop: Loop | None) -> bool:
-        """Whether the run blocks this loop, and has no thread that could advance meanwhile."""
-        if not any(each.loop is loop for each in self._blocked[:]):
-            return False
-        has_threads = root.activity.jobs or any(each.is_alive() for each in root.activity.started)
-        return len(self.callers) == 1 and not has_threads
+    def seconds_until_unwinding(self, root: Scope, loop: Loop | None) -> float:
+        """This is finite if the run blocks that loop, and has no thread or timer to lose."""
+        activity, own = root.activity, [each for each in self._blocked[:] if each.loop is loop]
+        if not own or len(self.callers) != 1 or activity.jobs or activity.has_timers():
+            return math.inf
+        if any(each.is_alive() for each in activity.started):
+            return math.inf
+        (caller,) = self.callers.values()
+        is_sleep = caller.operation.kind == pb.ENTRY_KIND_SLEEP
+        return own[-1].since + _SHORT_SLEEP_SECONDS - time.monotonic() if is_sleep else 0
 
     def holding(self, loop: Loop, root: Scope) -> list[tuple[Scope, str]]:
         """Returns the scope and key of each wait for which the run blocks this loop."""

@@ -83,7 +83,7 @@ class Exchange:
         entries = self._history.entries
         return [entries[key] for key in (*self._lazy, *self._eager) if key in entries]
 
-    def take(self, awaits: bool, suspend: Message | None) -> list[Message]:
+    def take(self, awaits: bool, suspend: Message | None, is_stuck: bool = False) -> list[Message]:
         """Returns the next request. A single item also carries the wait, which saves a write."""
         items: list[Message] = []
         size = 0
@@ -95,6 +95,9 @@ class Exchange:
         if not items or (single and items[0].WhichOneof("action") not in ("spending", "step")):
             items = items or [pb.RunItem()]
             self._add_wait(items[0], awaits, suspend)
+            if is_stuck and not suspend:
+                # A blocked loop holds a response, and the cluster ends no wait after a gap.
+                items[0].awaits.seen = max(self._history.seen, self.through)
         self.in_flight = True
         return items
 

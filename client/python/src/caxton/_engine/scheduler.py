@@ -279,7 +279,7 @@ class Scheduler:
         listed = (is_stuck or not stalls) and (waiting or bool(suspend))
         if has_items or gap or suspend or (listed and exchange.stale):
             self._asked = time.monotonic()
-            start_io(self._send(exchange.take(listed, suspend), pin))
+            start_io(self._send(exchange.take(listed, suspend, is_stuck), pin))
 
     def _terms(self) -> tuple[Message | None, Pin]:
         root, stall = self.root, self.exchange.stall
@@ -289,7 +289,11 @@ class Scheduler:
             return None, Pin.NOTHING
         size = None if self._journal.older_cluster else self._host.cache_size()
         pin = suspension.pin_of(root, bool(self.pauses))
-        if pin is not Pin.CALL and self.blocked_loops.is_frozen(root, self._host.shared_loop()):
+        left = self.blocked_loops.seconds_until_unwinding(root, self._host.shared_loop())
+        if pin is not Pin.CALL and left < math.inf:
+            if left > 0:
+                self._wake_in(left)
+                return None, Pin.NOTHING
             # Only unwinding lets the other handlers on that loop run.
             return suspension.terms(root, 0, Pin.NOTHING, pauses), Pin.NOTHING
         if pin is Pin.CALL and size is not None and not self._host.has_room_for_call():
