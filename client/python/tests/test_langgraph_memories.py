@@ -158,7 +158,7 @@ def test_another_input_after_an_answer_fails_the_run(app):
         take_turns(app, node, RETRY, asks=1)
 
 
-@pytest.mark.parametrize("turn", [pytest.param(0, marks=pytest.mark.long), 1])
+@pytest.mark.parametrize("turn", [0, 1])
 @pytest.mark.long
 def test_a_fork_has_the_memory_of_its_starting_point(app, turn):
     pay, rejections = Provider(), 0

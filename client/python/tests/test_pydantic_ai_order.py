@@ -135,8 +135,8 @@ def test_streamed_runs_behind_a_semaphore_with_changing_prompts(app):
     assert (first, [text[0] for text in first], next(numbers)) == (second, [*"abcdefgh"], 8)
 
 
-@pytest.mark.parametrize("prompt", ["{name}", pytest.param("{name} at {time}", marks=long)])
-@pytest.mark.long
+@pytest.mark.parametrize("prompt", ["{name}", "{name} at {time}"])
+@long
 def test_a_loop_over_a_set_continues_in_another_order(app, prompt):
     agent = durable(scripted(log := []))
 

@@ -245,7 +245,25 @@ def test_generated_waits_of_every_kind_pay_once(app, how, seed):
         assert buy.call_sync() == sorted(paid)
 
 
-@pytest.mark.parametrize("place", ["handler", "thread", "node"])
+PLACES = ["handler", "thread", "node"]
+
+
+def run_in(app, place, buy):
+    def handler(run, _: dict):
+        with futures.ThreadPoolExecutor(1) as pool:
+            pool.submit(buy, run).result() if place == "thread" else buy(run)
+
+    if place == "node":
+        graphs = pytest.importorskip("test_langgraph_serving")
+        graph = graphs.parallel(buy=lambda _: buy(current_run().sync)).compile()
+        function = graphs.serve_graph(app, graph, name="buy")
+    else:
+        function = app.task(handler)
+    with app.worker():
+        function.submit_sync({"items": []}).result_sync(30)
+
+
+@pytest.mark.parametrize("place", PLACES)
 @pytest.mark.parametrize("body", ["step", "plain"])
 def test_as_completed_ends_alike_if_its_time_runs_out_in_the_loop(app, place, body):
     seen, paid, is_checking = [], [], threading.Event()
@@ -270,16 +288,46 @@ def test_as_completed_ends_alike_if_its_time_runs_out_in_the_loop(app, place, bo
         if len(seen) == 1:
             raise RetryAfter(0)
 
-    def handler(run, _: dict):
-        with futures.ThreadPoolExecutor(1) as pool:
-            pool.submit(buy, run).result() if place == "thread" else buy(run)
+    run_in(app, place, buy)
+    assert paid == [1] and seen == [["ann"]] * 2
 
-    if place == "node":
-        graphs = pytest.importorskip("test_langgraph_serving")
-        graph = graphs.parallel(buy=lambda _: buy(current_run().sync)).compile()
-        function = graphs.serve_graph(app, graph, name="buy")
-    else:
-        function = app.task(handler)
-    with app.worker():
-        function.submit_sync({"items": []}).result_sync(20)
-    assert len(paid) == 1 and seen[0] == seen[1]
+
+@pytest.mark.long
+@pytest.mark.parametrize("place", PLACES)
+@pytest.mark.parametrize("kind", ["step", "plain"])
+def test_as_completed_times_out_although_results_keep_coming(app, place, kind):
+    counts = []
+
+    def work(run, key):
+        run.step(key, time.sleep, 0.05) if kind == "step" else time.sleep(0.05)
+
+    def buy(run):
+        for batch in "ab":
+            counts.append(0)
+            with futures.ThreadPoolExecutor(1) as pool, suppress(futures.TimeoutError):
+                jobs = [pool.submit(work, run, f"{batch}{n}") for n in range(30)]
+                for _ in futures.as_completed(jobs, 0.5):
+                    counts[-1] += 1
+                    run.step(f"check-{batch}{counts[-1]}", time.sleep, 0.15)
+            run.effect(f"pay-{batch}", bool)
+        if len(counts) == 2:
+            raise RetryAfter(0)
+
+    run_in(app, place, buy)
+    assert max(counts) < 30 and counts[:2] == counts[2:]
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("place", PLACES)
+def test_a_retry_gets_past_a_timeout_of_as_completed_that_only_made_it_fail(app, place):
+    checked = []
+
+    def buy(run):
+        with futures.ThreadPoolExecutor() as pool:
+            jobs = [pool.submit(run.step, f"ask-{n}", time.sleep, n / 2) for n in range(2)]
+            for number, _ in enumerate(futures.as_completed(jobs, 1)):
+                run.step(f"check-{number}", time.sleep, 1.1)
+                checked.append(number)
+
+    run_in(app, place, buy)
+    assert checked == [0, 0, 1]

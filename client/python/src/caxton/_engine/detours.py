@@ -48,6 +48,8 @@ class Detours:
     _recorded = 0
     _polls: Polls | None = None
     _last_timeout = ""
+    # The deferred records of threads that may have passed their observations on.
+    _deferred: tuple[Callable[[], None], ...] = ()
     # The turn that the last timer began, and how many timers in a row led to it.
     _chain = (0, 0)
 
@@ -70,6 +72,7 @@ class Detours:
             self._replayed[detour.name] = detour
 
     def began(self, key: str) -> None:
+        self.record_deferred()
         if self._polls:
             self._polls.record()
         if has_branches.get() and self._scope.queue.is_replay:
@@ -201,7 +204,19 @@ class Detours:
                 self._polls = self._polls or Polls(self._live)
             self._polls.watch(future, job)
 
+    def record_deferred(self) -> None:
+        """The caller holds the invocation's lock."""
+        shared, self._deferred = self._deferred, ()
+        for record in shared + places.take_deferred():
+            record()
+
+    def share_deferred(self) -> None:
+        if deferred := places.take_deferred():
+            with self._live.lock:
+                self._deferred += deferred
+
     def share_polls(self) -> None:
+        self.share_deferred()
         if self._polls:
             self._polls.share()
 

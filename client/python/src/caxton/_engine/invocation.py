@@ -13,6 +13,7 @@ from typing import Any, TypeVar
 
 from caxton._engine.arguments import ArgumentGuard
 from caxton._engine.call_sites import branch_site, call_site
+from caxton._engine.completions import watch_completions
 from caxton._engine.continuation import Continuation, UnreadSignals
 from caxton._engine.divergence import ACTING_KINDS, DivergenceGuard
 from caxton._engine.forks import watch_forks
@@ -70,6 +71,7 @@ class Invocation:
     def __init__(self, agent: Agent, subject: Message, grant: Message, host: Host) -> None:
         watch_threads()
         watch_waits()
+        watch_completions(calling_invocation)
         watch_forks(calling_invocation)
         watch_private_loops(calling_invocation)
         self.agent = agent

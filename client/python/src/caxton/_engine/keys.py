@@ -1,8 +1,10 @@
 """The keys under which operations are recorded."""
 
 import re
+from collections import Counter
 
 from caxton._protocol import enum_name, pb
+from caxton._runtime.lazy import lazy
 
 KEY_CHARACTERS_MAX = 100
 # Follows an operation's key in the key of the sleep after one of its tries.
@@ -21,6 +23,11 @@ class KeySpace:
         self.prefix = prefix
         self.keys: set[str] = set()
         self.said = 0
+
+    @lazy
+    def uses(self) -> Counter[str]:
+        """Numbers the engine's own keys that share a stem."""
+        return Counter()
 
 
 def escape(key: str) -> str:

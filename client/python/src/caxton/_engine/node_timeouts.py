@@ -127,6 +127,8 @@ class NodeTimeouts:
         """The answer to a question that followed a timeout applies only if that expires again."""
         if branch := current_branch():
             with self._scheduler.lock:
+                if detours := self._scheduler.root.activity.detours:
+                    detours.record_deferred()
                 call = self._add(key, branch, rounds)
                 self._release(key)
                 late = branch.take_late(call.number)

@@ -75,6 +75,8 @@ class Place(NamedTuple):
     started: Mapping[str, tuple[int, int, list[Branch]]] = MappingProxyType({})
     # The variables of the code in that node which has started this task.
     variables: tuple[Variable, ...] = ()
+    # The functions that record what it has observed, if an operation follows.
+    deferred: tuple[Callable[[], None], ...] = ()
 
 
 START = Place()
@@ -102,7 +104,8 @@ def fork(function: str, site: int) -> Place:
             path = (*path, (function, number))[-_PATH_MAX:]
             started = {**started, function: (number + 1, site, batch)}
         branch.path = path
-    place.set(Place(after, enclosing=here.enclosing, branch=branch, path=path, variables=variables))
+    new = Place(after, enclosing=here.enclosing, branch=branch, path=path, variables=variables)
+    place.set(new._replace(deferred=here.deferred) if here.deferred else new)
     return here._replace(tasks=here.tasks + 1, started=started)
 
 
@@ -169,6 +172,17 @@ def pass_on_variables() -> None:
     """Call this before a library copies the context for its threads."""
     here = place.get()
     place.set(here._replace(variables=callers_variables(here.variables)))
+
+
+def defer_record(record: Callable[[], None]) -> None:
+    here = place.get()
+    place.set(here._replace(deferred=(*here.deferred, record)))
+
+
+def take_deferred() -> tuple[Callable[[], None], ...]:
+    if (here := place.get()).deferred:
+        place.set(here._replace(deferred=()))
+    return here.deferred
 
 
 def count_expiry() -> None:

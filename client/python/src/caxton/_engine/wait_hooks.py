@@ -3,10 +3,8 @@
 import queue
 import sys
 import threading
-import time
-from concurrent.futures import Future, _base
+from concurrent.futures import Future
 from functools import cache, wraps
-from types import SimpleNamespace
 from typing import Any, cast
 
 from caxton._engine.loop_hooks import Watcher, current_activity
@@ -14,8 +12,6 @@ from caxton._engine.node_deadlines import ends_in_time
 from caxton._engine.places import Expiry, current_branch, fork_thread, waiting_site
 from caxton._engine.thread_hooks import handler_context, has_branches, starter, submitter
 from caxton._engine.wake_order import ConditionWait
-
-_LAST_WAIT_SECONDS = 0.01
 
 
 @cache
@@ -45,7 +41,7 @@ def watch_waits() -> None:
         """Futures, events, queues and semaphores all wait here."""
         if wait_in_order(condition, timeout):
             return True
-        if not timeout or not (activity := _handlers_activity()):
+        if not timeout or not (activity := handlers_activity()):
             return False
         frame = sys._getframe(1)
         owner = frame.f_locals.get("self")
@@ -68,7 +64,7 @@ def watch_waits() -> None:
             plain_join(thread, seconds)
             return not thread.is_alive()
 
-        if longer(timeout) or not timeout or not (activity := _handlers_activity()):
+        if longer(timeout) or not timeout or not (activity := handlers_activity()):
             return
         if thread in activity.started:
             condition = threading.Condition()
@@ -77,26 +73,9 @@ def watch_waits() -> None:
 
     threading.Condition.wait = wait  # type: ignore[method-assign, assignment]
     threading.Thread.join = join  # type: ignore[method-assign, assignment]
-    vars(_base)["time"] = SimpleNamespace(monotonic=_clock_of_futures)
 
 
-def _clock_of_futures() -> float:
-    """Makes a handler's `as_completed` wait briefly for the next result before it times out.
-
-    If the time ran out in the body of the caller's loop, no wait would record that timeout.
-    """
-    now, frame = time.monotonic(), sys._getframe(1)
-    if frame.f_code.co_name != "as_completed" or not _handlers_activity():
-        return now
-    names = frame.f_locals
-    waiter, left = names.get("waiter"), len(names.get("pending", ()))
-    if not waiter or getattr(waiter, "_caxton_left", None) == left:
-        return now
-    waiter._caxton_left = left
-    return min(now, float(names["end_time"]) - _LAST_WAIT_SECONDS)
-
-
-def _handlers_activity() -> Watcher | None:
+def handlers_activity() -> Watcher | None:
     context = handler_context()
     activity = context.get(current_activity) if context else None
     return activity if activity and not activity.in_call else None

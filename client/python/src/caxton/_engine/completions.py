@@ -1,0 +1,94 @@
+"""Makes `concurrent.futures.as_completed` time out after the same result in every pass.
+
+Its time can run out in the body of the caller's loop, which a replay passes quickly. No wait sees
+that timeout, so the number of remaining jobs is recorded instead.
+"""
+
+import sys
+import time
+import zlib
+from collections.abc import Callable, Iterator
+from concurrent.futures import _base
+from functools import cache
+from types import SimpleNamespace
+from typing import TYPE_CHECKING, Any
+
+from caxton._engine import places
+from caxton._engine.markers import record_unordered
+from caxton._engine.wait_hooks import handlers_activity
+
+if TYPE_CHECKING:
+    from caxton._engine.invocation import Invocation
+
+_PREFIX = "caxton-timer-left-"
+_LAST_WAIT_SECONDS = 0.01
+
+
+@cache
+def watch_completions(calling_invocation: Callable[[], "Invocation | None"]) -> None:
+    plain = vars(_base)["_yield_finished_futures"]
+
+    def yield_finished(finished: list[Any], waiter: Any, ref_collect: Any) -> Any:
+        batch = plain(finished, waiter, ref_collect)
+        if not hasattr(waiter, "_caxton_deadline"):
+            waiter._caxton_deadline = None
+            if handlers_activity() and (live := calling_invocation()):
+                names = sys._getframe(1).f_locals
+                if "end_time" in names and not live.journal.older_cluster:
+                    waiter._caxton_deadline = _Deadline(live, names["end_time"], names["fs"])
+        deadline = waiter._caxton_deadline
+        return deadline.limit(batch) if deadline and finished else batch
+
+    vars(_base).update(
+        _yield_finished_futures=yield_finished, time=SimpleNamespace(monotonic=_clock)
+    )
+
+
+def _clock() -> float:
+    """Gives `as_completed` a brief wait after each result, which records any other timeout."""
+    now, frame = time.monotonic(), sys._getframe(1)
+    if frame.f_code.co_name == "as_completed" and handlers_activity():
+        deadline = getattr(frame.f_locals.get("waiter"), "_caxton_deadline", None)
+        if isinstance(deadline, _Deadline) and not deadline.has_waited:
+            deadline.has_waited = True
+            return min(now, deadline.end - _LAST_WAIT_SECONDS)
+    return now
+
+
+class _Deadline:
+    has_waited = False
+
+    def __init__(self, live: "Invocation", end: float, left: set[Any]) -> None:
+        """`as_completed` removes each future from `left` as it yields it."""
+        self._live, self.end, self._left, self._total = live, end, left, len(left)
+        space = live.key_space()
+        caller = places.waiting_site() if live.framework_keys else places.thread_name()
+        stem = f"{_PREFIX}{zlib.crc32(space.prefix.encode()):x}-{caller}"
+        with live.lock:
+            space.uses[stem] += 1
+            self._key = f"{stem}-{space.uses[stem]}"
+        entry = live.history.entries.get(self._key)
+        self._recorded = int(entry.result or 0) if entry else 0
+
+    def limit(self, batch: Iterator[Any]) -> Iterator[Any]:
+        for future in batch:
+            yield future
+            if self._left and len(self._left) == self._recorded:
+                raise self._error()
+        self.has_waited = False
+        if self._left and time.monotonic() > self.end and not self._is_replaying():
+            places.defer_record(self._record)
+            raise self._error()
+
+    def _is_replaying(self) -> bool:
+        """Whether an earlier pass has got further."""
+        with self._live.lock:
+            return bool(self._recorded or self._live.root.queue.missing())
+
+    def _record(self) -> None:
+        if not self._recorded:
+            self._recorded = len(self._left)
+            record_unordered(self._live.scheduler.exchange, self._key, b"%d" % self._recorded)
+
+    def _error(self) -> Exception:
+        return _base.TimeoutError(f"{len(self._left)} (of {self._total}) futures unfinished")
