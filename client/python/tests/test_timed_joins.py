@@ -1,11 +1,13 @@
 """A thread's timeout that expires at a limiter in a replay must not change a payment."""
 
+import asyncio
 import queue
 import random
 import threading
 import time
 from concurrent import futures
 from contextlib import suppress
+from contextvars import copy_context
 
 import pytest
 from waiting import until
@@ -331,3 +333,66 @@ def test_a_retry_gets_past_a_timeout_of_as_completed_that_only_made_it_fail(app,
 
     run_in(app, place, buy)
     assert checked == [0, 0, 1]
+
+
+def check_slowly(run, pool, checked):
+    """In the first attempt, the time runs out during the first of two checks."""
+    jobs = [pool.submit(run.step, "ask-0", int)]
+    jobs[0].result()
+    jobs.append(pool.submit(run.step, "ask-1", until, lambda: bool(checked)))
+    for number, _ in enumerate(futures.as_completed(jobs, 1)):
+        checked.append(number)
+        run.step(f"check-{number}", time.sleep, 1.1 * (number == 0))
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("cleanup", ["step", "effect"])
+def test_only_an_effect_in_a_finally_block_keeps_a_timeout_of_as_completed(app, cleanup):
+    passes = []
+
+    @app.task(attempts=2, backoff=0)
+    def buy(run):
+        passes.append(checked := [])
+        with futures.ThreadPoolExecutor() as pool:
+            try:
+                check_slowly(run, pool, checked)
+            finally:
+                getattr(run, cleanup)("cleanup", bool)
+
+    with app.worker(), suppress(RunFailed):
+        buy.submit_sync().result_sync(30)
+    assert passes == [[0], [0, 1] if cleanup == "step" else [0]]
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("way", ["to_thread", "thread", "context"])
+def test_a_timeout_of_as_completed_stays_if_another_thread_pays(app, way):
+    paid = []
+
+    def collect(run, checked):
+        with futures.ThreadPoolExecutor() as pool, suppress(futures.TimeoutError):
+            check_slowly(run, pool, checked)
+
+    def pay(run, checked):
+        run.effect(f"pay-{len(checked)}", lambda _: paid.append(len(checked)))
+        if run.attempt == 1:
+            raise RetryAfter(0)
+
+    async def buy_async(run):
+        await asyncio.to_thread(collect, run.sync, checked := [])
+        pay(run.sync, checked)
+
+    def buy(run):
+        checked = []
+        if way == "thread":
+            (thread := threading.Thread(target=collect, args=(run, checked))).start()
+            thread.join()
+        else:
+            with futures.ThreadPoolExecutor() as pool:
+                pool.submit(copy_context().run, collect, run, checked).result()
+        pay(run, checked)
+
+    function = app.task(buy_async if way == "to_thread" else buy)
+    with app.worker():
+        function.submit_sync().result_sync(30)
+    assert paid == [1]

@@ -4,6 +4,7 @@ Its time can run out in the body of the caller's loop, which a replay passes qui
 that timeout, so the number of remaining jobs is recorded instead.
 """
 
+import itertools
 import sys
 import time
 import zlib
@@ -14,7 +15,9 @@ from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
 
 from caxton._engine import places
+from caxton._engine.history import VOID
 from caxton._engine.markers import record_unordered
+from caxton._engine.thread_hooks import is_started_by_handler
 from caxton._engine.wait_hooks import handlers_activity
 
 if TYPE_CHECKING:
@@ -55,6 +58,11 @@ def _clock() -> float:
     return now
 
 
+def timeout_of(error: BaseException | None) -> tuple[str, int] | None:
+    """Returns the key of such a timeout, and the number of the last outcome before it."""
+    return getattr(error, "_caxton_timeout", None)
+
+
 class _Deadline:
     has_waited = False
 
@@ -66,7 +74,9 @@ class _Deadline:
         stem = f"{_PREFIX}{zlib.crc32(space.prefix.encode()):x}-{caller}"
         with live.lock:
             space.uses[stem] += 1
-            self._key = f"{stem}-{space.uses[stem]}"
+            stem += f"-{space.uses[stem]}"
+        keys = (f"{stem}-{number}" for number in itertools.count())
+        self._key = next(key for key in keys if key + VOID not in live.history.entries)
         entry = live.history.entries.get(self._key)
         self._recorded = int(entry.result or 0) if entry else 0
 
@@ -78,6 +88,9 @@ class _Deadline:
         self.has_waited = False
         if self._left and time.monotonic() > self.end and not self._is_replaying():
             places.defer_record(self._record)
+            detours = self._live.root.activity.detours
+            if detours and is_started_by_handler() and not self._live.framework_keys:
+                detours.share_deferred()  # Another thread may act on what this one has seen.
             raise self._error()
 
     def _is_replaying(self) -> bool:
@@ -91,4 +104,6 @@ class _Deadline:
             record_unordered(self._live.scheduler.exchange, self._key, b"%d" % self._recorded)
 
     def _error(self) -> Exception:
-        return _base.TimeoutError(f"{len(self._left)} (of {self._total}) futures unfinished")
+        error = _base.TimeoutError(f"{len(self._left)} (of {self._total}) futures unfinished")
+        vars(error)["_caxton_timeout"] = self._key, self._live.root.queue.position
+        return error

@@ -9,6 +9,7 @@ from contextvars import Context, copy_context
 from typing import Any
 
 from caxton._engine import places
+from caxton._engine.completions import timeout_of
 from caxton._engine.history import VOID
 from caxton._engine.invocation import Invocation
 from caxton._engine.markers import record_unordered
@@ -165,10 +166,13 @@ class Detours:
                     self._deadlines[join] = ""
                 else:
                     self._withdraw(join.key)
-            if not (seen := [each for each in self._deadlines if each.delivered]):
+            entries, is_queued = live.history.entries, live.scheduler.exchange.is_queued
+            raised = filter(None, map(timeout_of, causes)) if timed_out else ()
+            unordered = {key: at for key, at in raised if key in entries or is_queued(key)}
+            seen = [entries[each.key].outcome for each in self._deadlines if each.delivered]
+            if not (seen or unordered):
                 return
-            entries = live.history.entries
-            last = max(entries[each.key].outcome for each in seen)
+            last = max([*seen, *unordered.values()])
             begun = self._begun()
             later = tuple(f"{each.key}/" for each in begun if each.origin.turn > last)
             acting = (e.key for e in (*entries.values(), *begun) if e.kind not in _PASSIVE_KINDS)
@@ -184,6 +188,8 @@ class Detours:
                 if isinstance(first, RetryAfter) and live.history.settled(beside):
                     continue
                 self._withdraw(each.key)
+            for key in (key for key, at in unordered.items() if at >= turn):
+                self._withdraw(key)
             for prefix in set(later):
                 self._withdraw(prefix[:-1])
 

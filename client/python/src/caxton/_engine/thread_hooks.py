@@ -61,6 +61,11 @@ def starter() -> Context | None:
     return submitter.get() or getattr(threading.current_thread(), "_caxton_starter", None)
 
 
+def is_started_by_handler() -> bool:
+    """Unlike `starter`, this also knows a job that runs in a copied context."""
+    return hasattr(threading.current_thread(), "_caxton_joiners")
+
+
 def node_branch() -> Branch | None:
     """Plain threads and the jobs of a loop's executor have no branch of their own."""
     if branch := place.get().branch:
