@@ -396,3 +396,45 @@ def test_a_timeout_of_as_completed_stays_if_another_thread_pays(app, way):
     with app.worker():
         function.submit_sync().result_sync(30)
     assert paid == [1]
+
+
+@pytest.mark.long
+def test_a_step_in_a_nodes_finally_block_does_not_keep_a_timeout_of_as_completed(app):
+    passes = []
+
+    def buy(run):
+        passes.append(checked := [])
+        with futures.ThreadPoolExecutor() as pool:
+            try:
+                check_slowly(run, pool, checked)
+            finally:
+                run.step("cleanup", bool)
+
+    run_in(app, "node", buy)
+    assert passes == [[0], [0, 1]]
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("place", PLACES)
+def test_threads_do_not_swap_their_timeouts_of_as_completed(app, place):
+    paid = []
+
+    def collect(run, name):
+        time.sleep(0.3 * ((name == "slow") == (run.attempt == 1)))
+        checked = []
+        with futures.ThreadPoolExecutor() as pool, suppress(futures.TimeoutError):
+            jobs = [pool.submit(run.step, f"{name}-{n}", time.sleep, n / 2) for n in range(2)]
+            for job in futures.as_completed(jobs, 1):
+                run.step(f"{name}-check-{len(checked)}", time.sleep, 1.1 * (name == "slow"))
+                checked.append(job)
+        return len(checked)
+
+    def buy(run):
+        with futures.ThreadPoolExecutor() as pool:
+            counts = list(pool.map(collect, [run] * 2, ["slow", "quick"]))
+        run.effect(f"pay-{counts}", lambda _: paid.append(counts))
+        if run.attempt == 1:
+            raise RetryAfter(0)
+
+    run_in(app, place, buy)
+    assert len(paid) == 1

@@ -92,6 +92,8 @@ class Branch:
         self._waits: set[tuple[Wait, Branch]] = set()
         # The waits that it has given up on, each with the moment.
         self._late: dict[Wait, int] = {}
+        # In the root: the functions that record a timeout, each with its branch, moment and round.
+        self._deferred: dict[Callable[[], None], tuple[Branch, int, int]] = {}
         # For each of its deadlines that is expiring now, a promise that the code has reacted,
         # and the loop that will keep it.
         self.expiring: dict[Promise[None], asyncio.AbstractEventLoop] = {}
@@ -169,6 +171,18 @@ class Branch:
                 if self in (lineage := list(wait.branch.lineage())):
                     wait.depth = max(wait.depth, lineage.index(self))
                 _give_up(wait, self)
+
+    def defer_record(self, record: Callable[[], None], rounds: int) -> None:
+        self.root()._deferred[record] = self, next(_numbers), rounds
+
+    def record_deferred(self, rounds: int) -> None:
+        """Records the node's timeouts that can have led to this branch's next call."""
+        deferred = self.root()._deferred
+        for record, (owner, moment, own_rounds) in list(deferred.items()):
+            is_earlier_job = any(b.parent is owner and b.number < moment for b in self.lineage())
+            if own_rounds >= rounds and not is_earlier_job:
+                del deferred[record]
+                record()
 
     def take_late(self, before: int) -> set[Wait]:
         """Returns the late waits that can have led to an operation with this number."""

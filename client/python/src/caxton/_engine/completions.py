@@ -17,7 +17,7 @@ from typing import TYPE_CHECKING, Any
 from caxton._engine import places
 from caxton._engine.history import VOID
 from caxton._engine.markers import record_unordered
-from caxton._engine.thread_hooks import is_started_by_handler
+from caxton._engine.thread_hooks import is_started_by_handler, node_branch
 from caxton._engine.wait_hooks import handlers_activity
 
 if TYPE_CHECKING:
@@ -65,33 +65,44 @@ def timeout_of(error: BaseException | None) -> tuple[str, int] | None:
 
 class _Deadline:
     has_waited = False
+    # The key of its timeout, and how many jobs were left then, or 0.
+    _key, _recorded = "", 0
 
     def __init__(self, live: "Invocation", end: float, left: set[Any]) -> None:
         """`as_completed` removes each future from `left` as it yields it."""
         self._live, self.end, self._left, self._total = live, end, left, len(left)
-        space = live.key_space()
+        self._space, self._after = live.key_space(), places.place.get().after
         caller = places.waiting_site() if live.framework_keys else places.thread_name()
-        stem = f"{_PREFIX}{zlib.crc32(space.prefix.encode()):x}-{caller}"
         with live.lock:
-            space.uses[stem] += 1
-            stem += f"-{space.uses[stem]}"
-        keys = (f"{stem}-{number}" for number in itertools.count())
-        self._key = next(key for key in keys if key + VOID not in live.history.entries)
-        entry = live.history.entries.get(self._key)
-        self._recorded = int(entry.result or 0) if entry else 0
+            self._space.uses[caller] += 1
+            self._name = f"{self._space.prefix} {caller} {self._space.uses[caller]}"
 
     def limit(self, batch: Iterator[Any]) -> Iterator[Any]:
         for future in batch:
             yield future
+            self._find_record()
             if self._left and len(self._left) == self._recorded:
                 raise self._error()
         self.has_waited = False
         if self._left and time.monotonic() > self.end and not self._is_replaying():
-            places.defer_record(self._record)
-            detours = self._live.root.activity.detours
-            if detours and is_started_by_handler() and not self._live.framework_keys:
-                detours.share_deferred()  # Another thread may act on what this one has seen.
+            self._defer_record()
             raise self._error()
+
+    def _find_record(self) -> None:
+        entries, after = self._live.history.entries, places.place.get().after
+        # The threads of a node have no stable names, so the body's last operation is a better one.
+        name = after if self._live.framework_keys and after != self._after else self._name
+        keys = (f"{_PREFIX}{zlib.crc32(name.encode()):x}-{n}" for n in itertools.count())
+        self._key = next(key for key in keys if key + VOID not in entries)
+        self._recorded = int(entries[self._key].result or 0) if self._key in entries else 0
+
+    def _defer_record(self) -> None:
+        """A timeout that only makes the code fail must not expire again in the next try."""
+        if branch := places.current_branch() or node_branch():
+            return branch.defer_record(self._record, self._space.rounds)
+        places.defer_record(self._record)
+        if (detours := self._live.root.activity.detours) and is_started_by_handler():
+            detours.share_deferred()  # Another thread may act on what this one has seen.
 
     def _is_replaying(self) -> bool:
         """Whether an earlier pass has got further."""

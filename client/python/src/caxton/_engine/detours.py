@@ -73,7 +73,9 @@ class Detours:
             self._replayed[detour.name] = detour
 
     def began(self, key: str) -> None:
-        self.record_deferred()
+        shared, self._deferred = self._deferred, ()
+        for record in shared + places.take_deferred():
+            record()
         if self._polls:
             self._polls.record()
         if has_branches.get() and self._scope.queue.is_replay:
@@ -209,12 +211,6 @@ class Detours:
             with self._live.lock:
                 self._polls = self._polls or Polls(self._live)
             self._polls.watch(future, job)
-
-    def record_deferred(self) -> None:
-        """The caller holds the invocation's lock."""
-        shared, self._deferred = self._deferred, ()
-        for record in shared + places.take_deferred():
-            record()
 
     def share_deferred(self) -> None:
         if deferred := places.take_deferred():

@@ -127,8 +127,6 @@ class NodeTimeouts:
         """The answer to a question that followed a timeout applies only if that expires again."""
         if branch := current_branch():
             with self._scheduler.lock:
-                if detours := self._scheduler.root.activity.detours:
-                    detours.record_deferred()
                 call = self._add(key, branch, rounds)
                 self._release(key)
                 late = branch.take_late(call.number)
@@ -145,6 +143,7 @@ class NodeTimeouts:
         return wait
 
     def _record(self, call: Wait, waits: set[Wait]) -> None:
+        call.branch.record_deferred(call.rounds)
         current = (w for w in waits if self.waits[w.key] is w and w.rounds >= call.rounds)
         if not (late := sorted(current, key=lambda wait: wait.key)):
             return

@@ -123,8 +123,6 @@ def watch_threads() -> None:
                     detours.share_polls()
                 return result
             finally:
-                if detours:
-                    detours.share_deferred()
                 vars(runner.pop()).pop("_caxton_joiners", None)
                 submitter.reset(token)
                 branch_site.reset(outer)
