@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.util.Arrays;
 import java.util.regex.Pattern;
 
 /** Converts between UTF-8 and Gson's tree. Unlike Gson's own parser, it rejects duplicate keys. */
@@ -28,6 +29,11 @@ final class JsonText {
   private static final String PYTHON_NOTE = "\"$python\" \t :";
   private static final String SKIPPED_NAME = "\0$python\0";
   private static final String SKIPPED_MEMBER = new JsonPrimitive(SKIPPED_NAME) + ":";
+
+  // Libraries such as stripe-java bring Gson 2.10, whose default mode is nearly as strict.
+  private static final boolean HAS_STRICTNESS =
+      Arrays.stream(JsonReader.class.getMethods())
+          .anyMatch(method -> method.getName().equals("setStrictness"));
 
   private JsonText() {}
 
@@ -52,7 +58,9 @@ final class JsonText {
           "$", "expected " + expected + " as JSON, but the data is not UTF-8", e);
     }
     JsonReader reader = new JsonReader(new StringReader(text.replace(PYTHON_NOTE, SKIPPED_MEMBER)));
-    reader.setStrictness(Strictness.STRICT);
+    if (HAS_STRICTNESS) {
+      reader.setStrictness(Strictness.STRICT);
+    }
     try {
       JsonElement json = read(reader, 0);
       var unused = reader.peek(); // Fails if anything follows the value.

@@ -91,6 +91,21 @@ class SampleProjectTest {
     }
   }
 
+  @Test
+  void shouldWorkWithTheOlderGsonThatAnotherLibraryBrings() throws Exception {
+    Path project = work.resolve("older-gson");
+    copy(home.resolve("docs/examples/tutorial"), project);
+    Path pom = project.resolve("pom.xml");
+    String gson =
+        "<dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId>"
+            + "<version>2.10.1</version></dependency>";
+    Files.writeString(pom, Files.readString(pom).replaceFirst("<dependencies>", "$0" + gson));
+
+    test(project, Map.of("RefundCrashTest", 1));
+
+    assertThat(project.resolve("target/dependency/gson-2.10.1.jar")).exists();
+  }
+
   private static String submit(CaxtonClient client, String queue, String payload) {
     return client.tasks().submit(RunTestBase.task(queue, payload).build()).join().getTaskId();
   }
@@ -135,6 +150,10 @@ class SampleProjectTest {
   private Path test(String name, Map<String, Integer> testsByClass) throws Exception {
     Path project = work.resolve(name);
     copy(home.resolve("docs/examples").resolve(name), project);
+    return test(project, testsByClass);
+  }
+
+  private Path test(Path project, Map<String, Integer> testsByClass) throws Exception {
     Path output = project.resolve("output");
 
     int exit = build(project, repository, output);
