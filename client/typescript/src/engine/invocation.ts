@@ -313,8 +313,8 @@ export class Invocation {
 
   #warnDropped(action: string): void {
     warn(
-      `run ${this.grant.taskId} did not ${action}, because the handler or step around it had already returned. ` +
-        "Await every promise whose work must be done",
+      `run ${this.grant.taskId} did not ${action}, because the handler or step around it had already returned or failed. ` +
+        "If it returned, await every promise whose work must be done",
     );
   }
 }

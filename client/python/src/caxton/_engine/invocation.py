@@ -395,7 +395,7 @@ class Invocation:
             if kind in ACTING_KINDS:
                 log.warning(
                     "run %s did not start '%s', because the handler or step around it had already "
-                    "returned. Await every task whose work must be done",
+                    "returned or failed. If it returned, await every task whose work must be done",
                     self.grant.task_id,
                     key,
                 )

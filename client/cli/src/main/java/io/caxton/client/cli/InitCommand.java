@@ -127,16 +127,18 @@ final class InitCommand implements Callable<Integer> {
   private String nextSteps(Project project) {
     List<String> commands = new ArrayList<>(project.demo());
     commands.add(project.test());
+    // npm does not put a project's commands on the PATH.
+    String caxton = System.getenv("npm_execpath") == null ? "caxton" : "npx --no caxton";
     return """
     Wrote %s in %s.
 
     With the SDK installed, try the agent and run its crash test there:
       %s
     To run the agent, start each of these in its own terminal:
-      caxton dev
+      %s dev
       %s
     Then request a refund, and approve it in the web console:
-      caxton task submit '%s' --queue refund
+      %s task submit '%s' --queue refund
 
     The quickstart explains each step: %s\
     """
@@ -144,7 +146,9 @@ final class InitCommand implements Callable<Integer> {
             String.join(", ", project.files()),
             dir.toAbsolutePath().normalize(),
             String.join("\n  ", commands),
+            caxton,
             project.worker(),
+            caxton,
             project.input(),
             Path.of(
                 System.getenv().getOrDefault("CAXTON_HOME", ""), "docs/tutorial/quickstart.md"));
