@@ -12,7 +12,7 @@ pytest_plugins = ["caxton.testing.plugin"]
 
 PROJECT = Path(__file__).resolve().parents[1]
 ADAPTER_TESTS = "langgraph|openai_agents|pydantic_ai|test_agent_"
-TIMER_TESTS = "blocked_loop|forked_children|passed_branches|plain_timers|timed_joins|tool_timeouts"
+TIMER_TESTS = "blocked_loop|forked_children|passed_branches|plain_timers|test_timed_|tool_timeouts"
 
 os.environ.setdefault("CAXTON_COMMAND", str(PROJECT.parents[1] / "bin/caxton"))
 os.environ.setdefault("CAXTON_SERVER_HEAP", "384m")

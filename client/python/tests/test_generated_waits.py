@@ -7,7 +7,7 @@ from concurrent import futures
 from contextlib import suppress
 
 import pytest
-from test_timed_joins import PLACES, run_in
+from test_timed_completions import PLACES, run_in
 from waiting import until
 
 from caxton import RetryAfter

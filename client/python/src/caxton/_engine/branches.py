@@ -179,7 +179,8 @@ class Branch:
         """Records the node's timeouts that can have led to this branch's next call."""
         deferred = self.root()._deferred
         for record, (owner, moment, own_rounds) in list(deferred.items()):
-            is_earlier_job = any(b.parent is owner and b.number < moment for b in self.lineage())
+            apart = set(self.lineage()) - set(owner.lineage())
+            is_earlier_job = any(each.number < moment for each in apart)
             if own_rounds >= rounds and not is_earlier_job:
                 del deferred[record]
                 record()

@@ -72,16 +72,17 @@ class _Deadline:
         """`as_completed` removes each future from `left` as it yields it."""
         self._live, self.end, self._left, self._total = live, end, left, len(left)
         self._space, self._after = live.key_space(), places.place.get().after
-        caller = places.waiting_site() if live.framework_keys else places.thread_name()
+        self._caller = places.waiting_site() if live.framework_keys else places.thread_name()
         with live.lock:
-            self._space.uses[caller] += 1
-            self._name = f"{self._space.prefix} {caller} {self._space.uses[caller]}"
+            self._space.uses[self._caller] += 1
+            self._name = f"{self._space.prefix} {self._space.uses[self._caller]}"
 
     def limit(self, batch: Iterator[Any]) -> Iterator[Any]:
         for future in batch:
             yield future
-            self._find_record()
-            if self._left and len(self._left) == self._recorded:
+            if not self._recorded:
+                self._find_record()
+            if 0 < len(self._left) <= self._recorded:
                 raise self._error()
         self.has_waited = False
         if self._left and time.monotonic() > self.end and not self._is_replaying():
@@ -92,7 +93,8 @@ class _Deadline:
         entries, after = self._live.history.entries, places.place.get().after
         # The threads of a node have no stable names, so the body's last operation is a better one.
         name = after if self._live.framework_keys and after != self._after else self._name
-        keys = (f"{_PREFIX}{zlib.crc32(name.encode()):x}-{n}" for n in itertools.count())
+        stem = f"{_PREFIX}{self._caller}-{zlib.crc32(name.encode()):x}"
+        keys = (f"{stem}-{number}" for number in itertools.count())
         self._key = next(key for key in keys if key + VOID not in entries)
         self._recorded = int(entries[self._key].result or 0) if self._key in entries else 0
 
