@@ -1,13 +1,15 @@
 """A blocking durable wait in async code must not stop the handlers that share its event loop."""
 
 import asyncio
+import threading
+from concurrent import futures
 from contextlib import suppress
 
 import pytest
 from test_blocked_loop import on_a_pool
 from test_langgraph_serving import parallel
 
-from caxton import RunFailed, current_run, worker
+from caxton import RetryAfter, RunFailed, current_run, worker
 from caxton.langgraph import serve_graph
 
 
@@ -176,3 +178,46 @@ def test_a_timeout_ends_a_loop_of_blocking_sleeps(app):
 
     with app.worker():
         assert poll.submit_sync().result_sync(20) is None
+
+
+def test_a_step_that_has_timed_out_does_not_keep_the_loop_blocked(app, pay):
+    calls = []
+
+    async def look_up():
+        calls.append(1)
+        await asyncio.Event().wait()
+
+    @app.task()
+    async def order(run):
+        with suppress(TimeoutError):
+            async with asyncio.timeout(0.5):
+                await run.step("slow", look_up)
+        return bool(run.sync.approve("approve", "Pay?"))
+
+    with app.worker():
+        question = (handle := order.submit_sync()).question_sync()
+        assert pay.submit_sync(5).result_sync(20) == 5
+        handle.answer_sync(question, "yes")
+        assert handle.result_sync(20)
+    assert calls == [1]
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("seconds", [2, 6])
+def test_a_timed_wait_on_the_loop_gets_the_same_timely_results_in_a_replay(app, seconds):
+    seen, has_expired = [], threading.Event()
+
+    @app.task(backoff=0)
+    async def order(run):
+        with futures.ThreadPoolExecutor() as pool:
+            quotes = {"quick": int, "slow": has_expired.wait}
+            jobs = [pool.submit(run.sync.step, *each) for each in quotes.items()]
+            seen.append(len(futures.wait(jobs, seconds).done))
+            has_expired.set()
+        await run.effect(f"pay-{seen[-1]}", bool)
+        if len(seen) == 1:
+            raise RetryAfter(0)
+
+    with app.worker():
+        order.submit_sync().result_sync(40)
+    assert seen == [1, 1]

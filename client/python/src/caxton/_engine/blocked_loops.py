@@ -99,9 +99,10 @@ class BlockedLoops:
                 found.append(each if is_waiting(each.thread) else each._replace(since=math.inf))
         for loop, since in list(self._unanswered.items()):
             thread, task = getattr(loop, "_thread_id", 0), asyncio.current_task(loop)
-            if since + _SILENT_SECONDS < time.monotonic() and self._is_own(root, task):
-                # A wrong guess is harmless if there is no other task to overtake.
-                is_alone = task in root.activity.tasks and root.activity.has_one_task()
+            # A wrong guess is harmless if there is no other task to overtake.
+            is_alone = task in root.activity.tasks and root.activity.has_one_task()
+            patience = CHECK_SECONDS / 2 if is_alone else _SILENT_SECONDS
+            if since + patience < time.monotonic() and self._is_own(root, task):
                 if (members := awaited_by(thread, is_alone)) is not None:
                     held = self._held(members, task, is_alone) if members else {task}
                     found.append(Blocker(loop, thread, task, held, -math.inf))
@@ -110,11 +111,13 @@ class BlockedLoops:
         return found
 
     def seconds_until_unwinding(self, root: Scope, loop: Loop | None) -> float:
-        """This is finite if the run blocks that loop, and has no thread or timer to lose."""
+        """This is finite if the run blocks that loop, and has no call, thread or timer to lose."""
         activity, own = root.activity, [each for each in self._blocked[:] if each.loop is loop]
         if not own or len(self.callers) != 1 or activity.jobs or activity.has_timers():
             return math.inf
-        if any(each.is_alive() for each in activity.started):
+        if root.framework or activity.active_for() or not root.waiters:
+            return math.inf
+        if any(each.is_alive() for each in activity.started) or any(map(_is_needed, root.running)):
             return math.inf
         (caller,) = self.callers.values()
         is_sleep = caller.operation.kind == pb.ENTRY_KIND_SLEEP
@@ -189,13 +192,21 @@ class BlockedLoops:
         own = dict(pair for each in blockers for pair in self._may_pass(scope, each).items())
         settled = (waiter for waiter, each in own.items() if each.number)
         if first := min(settled, key=lambda waiter: own[waiter].number or 0, default=None):
-            if own[first].ready:
+            detours = scope.activity.detours
+            if own[first].ready and not (detours and detours.awaits_thread_timeout()):
                 scope.queue.take_early(own[first])
                 first.is_early = True
                 first.wake()
         else:
             for operation in own.values():
                 scope.queue.admit_early(operation)
+
+
+def _is_needed(call: Operation) -> bool:
+    """An abandoned step records nothing, but cannot end while its loop is blocked."""
+    if call.kind == pb.ENTRY_KIND_STEP and call.abandoned:
+        return bool(call.inner and call.inner.running)
+    return bool(call.inner or call.racing) or not call.is_idle(False)
 
 
 def _is_unfinished(member: object) -> bool:

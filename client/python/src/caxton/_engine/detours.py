@@ -3,6 +3,7 @@
 import asyncio
 import itertools
 import json
+import time
 from collections.abc import Callable
 from concurrent import futures
 from contextvars import Context, copy_context
@@ -34,7 +35,7 @@ _TIMEOUTS = (TimeoutError, asyncio.TimeoutError, futures.TimeoutError)
 # Beyond these limits, timers share entries: see Ticks.
 _CHAIN_MAX = 16
 _RECORDED_MAX = 1000
-_HOLD_SECONDS = 0.5
+_HOLD_SECONDS, _GRACE_SECONDS = 0.5, 60
 _TOLERANCE_MILLIS = 10
 _PERMANENT = (
     "a timeout in run %s will expire in every retry, because '%s' followed it. "
@@ -49,6 +50,8 @@ class Detours:
     _recorded = 0
     _polls: Polls | None = None
     _last_timeout = ""
+    # The timeout that a blocked loop's callers wait for, and until when.
+    _awaited = ("", 0.0)
     # The deferred records of threads that may have passed their observations on.
     _deferred: tuple[Callable[[], None], ...] = ()
     # The turn that the last timer began, and how many timers in a row led to it.
@@ -252,8 +255,17 @@ class Detours:
         own = not self._scope.owner and self._scope.activity.is_reader() and self._can_record()
         return own and self._live.divergence.holds_timeout()
 
+    def awaits_thread_timeout(self) -> bool:
+        """Whether a thread's wait once expired before the next outcome, and may do so again."""
+        key, now = self._thread_key(), time.monotonic()
+        if not (entry := self._live.history.entries.get(key)) or self._scope.queue.has_begun(key):
+            return False
+        if self._awaited[0] != key:
+            self._awaited = key, now + 2 * entry.origin.lag_millis / 1000 + _GRACE_SECONDS
+        return now < self._awaited[1]
+
     def _thread_key(self) -> str:
-        stem = f"{_PREFIX}{self._scope.queue.position}-thread"
+        stem = f"{_PREFIX}{self._scope.queue.last_observed()}-thread"
         keys = (f"{stem}{number or ''}" for number in itertools.count())
         return next(key for key in keys if key + VOID not in self._live.history.entries)
 

@@ -435,6 +435,9 @@ class DeliveryQueue(Generic[T]):
         if ticket.kind == pb.ENTRY_KIND_SIGNAL:
             self.last_signal = max(self.last_signal, self._early)
 
+    def last_observed(self) -> int:
+        return max(self.position, self._early)
+
     def admit_early(self, ticket: T) -> None:
         if ticket in self._held and not self.marker:
             others = [each for each in self._held if each is not ticket]

@@ -285,17 +285,19 @@ class Scheduler:
         root, stall = self.root, self.exchange.stall
         pauses = [*self.pauses, stall] if stall else self.pauses
         finished = root.returned and not stall and not root.running
-        if finished or not (pauses or self.exchange.is_waiting()) or not root.is_idle(bool(stall)):
+        if finished or not (pauses or self.exchange.is_waiting()):
             return None, Pin.NOTHING
-        size = None if self._journal.older_cluster else self._host.cache_size()
-        pin = suspension.pin_of(root, bool(self.pauses))
         left = self.blocked_loops.seconds_until_unwinding(root, self._host.shared_loop())
-        if pin is not Pin.CALL and left < math.inf:
+        if left < math.inf and not self.pauses:
             if left > 0:
                 self._wake_in(left)
                 return None, Pin.NOTHING
             # Only unwinding lets the other handlers on that loop run.
             return suspension.terms(root, 0, Pin.NOTHING, pauses), Pin.NOTHING
+        if not root.is_idle(bool(stall)):
+            return None, Pin.NOTHING
+        size = None if self._journal.older_cluster else self._host.cache_size()
+        pin = suspension.pin_of(root, bool(self.pauses))
         if pin is Pin.CALL and size is not None and not self._host.has_room_for_call():
             self._wake_in(_ROOM_SECONDS)
             return None, pin
