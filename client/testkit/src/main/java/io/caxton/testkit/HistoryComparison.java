@@ -2,6 +2,7 @@ package io.caxton.testkit;
 
 import com.google.protobuf.ByteString;
 import io.caxton.client.agent.FinalFailure;
+import io.caxton.client.agent.RetryAfter;
 import io.caxton.client.agent.TaskHandler;
 import io.caxton.client.agent.effect.Keys;
 import io.caxton.client.agent.effect.LiveRun;
@@ -69,6 +70,7 @@ final class HistoryComparison {
 
   // The outcome of the latest call of the handler.
   private ReplayLog log;
+  private LiveRun latestRun;
   private Optional<ByteString> result;
   private Optional<Throwable> failure;
 
@@ -86,7 +88,7 @@ final class HistoryComparison {
 
   ReplayReport report() {
     do {
-      callHandler();
+      replay();
     } while (dropWrongRenames() || addStandIn());
 
     List<Difference> differences = new ArrayList<>(log.differences);
@@ -112,7 +114,16 @@ final class HistoryComparison {
     return new ReplayReport(task.getId(), differences, reachedEnd ? List.of() : unreached);
   }
 
-  private void callHandler() {
+  /** Starts again when the engine asks for it, as a worker does, but without the backoff. */
+  private void replay() {
+    Object identity = new Object();
+    do {
+      callHandler(identity);
+    } while (failure.filter(RetryAfter.class::isInstance).isPresent()
+        && latestRun.isReplayRequested());
+  }
+
+  private void callHandler(Object identity) {
     List<RecordedEffect> entries = new ArrayList<>(recorded);
     added.forEach(
         (key, placeholder) ->
@@ -137,6 +148,7 @@ final class HistoryComparison {
     Thread main = Thread.ofVirtual().unstarted(call);
     log =
         new ReplayLog(
+            identity,
             entries,
             !added.isEmpty(),
             () -> !main.equals(Thread.currentThread()) && !unreached().isEmpty());
@@ -169,6 +181,7 @@ final class HistoryComparison {
             runId,
             () -> false,
             Thread.currentThread());
+    latestRun = live;
     return Objects.requireNonNullElse(
         LiveRun.around(() -> handler.handle(new ReplayedTask(task, live)), () -> Optional.of(live)),
         ByteString.EMPTY);
@@ -294,7 +307,12 @@ final class HistoryComparison {
       return Optional.empty();
     }
     if (!isUndecodable(thrown)) {
-      return Optional.of(new Difference(Kind.FAILED, "", "the handler threw " + message));
+      // The text of a RetryAfter is only a reason, and may come from the engine.
+      String lead =
+          thrown instanceof RetryAfter
+              ? "the attempt ended with a request to retry: "
+              : "the handler threw ";
+      return Optional.of(new Difference(Kind.FAILED, "", lead + message));
     }
     String advice =
         log.reached.isEmpty() && task.getPayload().isEmpty()

@@ -50,6 +50,7 @@ final class ReplayLog implements RunLog {
 
   private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(3);
 
+  private final Object identity;
   private final BooleanSupplier maySiblingsFollow;
   private long reachedNanos;
   private final List<RecordedEffect> entries;
@@ -67,7 +68,12 @@ final class ReplayLog implements RunLog {
   Optional<Stop> stop = Optional.empty();
 
   /** With {@code changed} code, the replay does not wait for operations that may be gone. */
-  ReplayLog(List<RecordedEffect> entries, boolean changed, BooleanSupplier maySiblingsFollow) {
+  ReplayLog(
+      Object identity,
+      List<RecordedEffect> entries,
+      boolean changed,
+      BooleanSupplier maySiblingsFollow) {
+    this.identity = identity;
     this.maySiblingsFollow = maySiblingsFollow;
     this.entries =
         changed
@@ -205,6 +211,11 @@ final class ReplayLog implements RunLog {
   @Override
   public List<TaskOutcome> outcomes(String groupId) {
     throw new IllegalStateException("a replay reads groups from the history");
+  }
+
+  @Override
+  public Object identity() {
+    return identity;
   }
 
   @Override

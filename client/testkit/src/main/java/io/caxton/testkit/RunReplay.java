@@ -86,7 +86,8 @@ public final class RunReplay {
   }
 
   /**
-   * Returns a copy that throws IllegalStateException if the handler takes longer; 90 s by default.
+   * Returns a copy that throws IllegalStateException if one call of the handler takes longer; 90 s
+   * by default.
    */
   public RunReplay timeout(Duration limit) {
     return new RunReplay(history, limit);

@@ -167,7 +167,7 @@ class ReplayCostTest extends WorkflowTestBase {
 
   private Stream<String> networkCalls() {
     return calls.stream()
-        .filter(name -> !Set.of("reached", "beforeCall", "references").contains(name));
+        .filter(name -> !Set.of("reached", "beforeCall", "references", "identity").contains(name));
   }
 
   private static <T> T proxy(Class<T> type, InvocationHandler handler) {

@@ -66,6 +66,7 @@ final class Invocation {
   volatile Observer observer = Observer.NONE;
   private final ReentrantLock loading = new ReentrantLock();
   volatile boolean loaded;
+  volatile boolean replayRequested;
 
   Invocation(RunLog log, RunItem.Builder subject, String runId, Host host, Thread handler) {
     this.host = host;
@@ -426,6 +427,7 @@ final class Invocation {
     if (count > REPLAYS_MAX) {
       return Optional.empty();
     }
+    replayRequested = true;
     long millis = ThreadLocalRandom.current().nextLong(1, 250L << (2 * count));
     return Optional.of(RetryAfter.release(Duration.ofMillis(millis), problem));
   }
@@ -436,6 +438,6 @@ final class Invocation {
 
   /** Names the run in this process, whose fleets and clusters can have equal run ids. */
   String localId() {
-    return System.identityHashCode(journal.log) + "/" + history.runId;
+    return System.identityHashCode(journal.log.identity()) + "/" + history.runId;
   }
 }

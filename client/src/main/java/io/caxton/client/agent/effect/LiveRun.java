@@ -189,6 +189,11 @@ public final class LiveRun implements Run {
     return live.scheduler.suspension.released;
   }
 
+  /** Whether the engine has asked for one of the run's limited number of slower replays. */
+  public boolean isReplayRequested() {
+    return live.replayRequested;
+  }
+
   /** Whether the cluster might take a release without a delay for a suspension. */
   public boolean wasBlocked() {
     return !live.budgetLines.isEmpty();

@@ -28,6 +28,11 @@ public interface RunLog {
     return items.stream().map(this::record).toList();
   }
 
+  /** Logs that return the same object share what the engine remembers between replays. */
+  default Object identity() {
+    return this;
+  }
+
   /** Whether the cluster was below feature level 12 at the last write. */
   default boolean isOlder() {
     return false;
