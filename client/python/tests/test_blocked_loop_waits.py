@@ -203,8 +203,7 @@ def test_a_step_that_has_timed_out_does_not_keep_the_loop_blocked(app, pay):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("seconds", [2, 6])
-def test_a_timed_wait_on_the_loop_gets_the_same_timely_results_in_a_replay(app, seconds):
+def test_a_timed_wait_on_the_loop_gets_the_same_timely_results_in_a_replay(app):
     seen, has_expired = [], threading.Event()
 
     @app.task(backoff=0)
@@ -212,7 +211,7 @@ def test_a_timed_wait_on_the_loop_gets_the_same_timely_results_in_a_replay(app, 
         with futures.ThreadPoolExecutor() as pool:
             quotes = {"quick": int, "slow": has_expired.wait}
             jobs = [pool.submit(run.sync.step, *each) for each in quotes.items()]
-            seen.append(len(futures.wait(jobs, seconds).done))
+            seen.append(len(futures.wait(jobs, 6).done))
             has_expired.set()
         await run.effect(f"pay-{seen[-1]}", bool)
         if len(seen) == 1:
@@ -221,3 +220,22 @@ def test_a_timed_wait_on_the_loop_gets_the_same_timely_results_in_a_replay(app, 
     with app.worker():
         order.submit_sync().result_sync(40)
     assert seen == [1, 1]
+
+
+@pytest.mark.long
+def test_short_waits_in_a_row_on_the_loop_expire_again_in_a_replay(app):
+    seen, has_expired = [], threading.Event()
+
+    @app.task(backoff=0)
+    async def order(run):
+        with futures.ThreadPoolExecutor() as pool:
+            job = pool.submit(run.sync.step, "slow", has_expired.wait)
+            seen.append([len(futures.wait([job], 1).done) for _ in range(2)])
+            has_expired.set()
+        await run.effect(f"pay-{sum(seen[-1])}", bool)
+        if len(seen) == 1:
+            raise RetryAfter(0)
+
+    with app.worker():
+        order.submit_sync().result_sync(40)
+    assert seen == [[0, 0], [0, 0]]

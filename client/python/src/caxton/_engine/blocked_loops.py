@@ -99,10 +99,9 @@ class BlockedLoops:
                 found.append(each if is_waiting(each.thread) else each._replace(since=math.inf))
         for loop, since in list(self._unanswered.items()):
             thread, task = getattr(loop, "_thread_id", 0), asyncio.current_task(loop)
-            # A wrong guess is harmless if there is no other task to overtake.
-            is_alone = task in root.activity.tasks and root.activity.has_one_task()
-            patience = CHECK_SECONDS / 2 if is_alone else _SILENT_SECONDS
-            if since + patience < time.monotonic() and self._is_own(root, task):
+            if since + _SILENT_SECONDS < time.monotonic() and self._is_own(root, task):
+                # A wrong guess is harmless if there is no other task to overtake.
+                is_alone = task in root.activity.tasks and root.activity.has_one_task()
                 if (members := awaited_by(thread, is_alone)) is not None:
                     held = self._held(members, task, is_alone) if members else {task}
                     found.append(Blocker(loop, thread, task, held, -math.inf))
