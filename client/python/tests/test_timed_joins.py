@@ -242,3 +242,26 @@ def test_generated_waits_of_every_kind_pay_once(app, how, seed):
 
     with app.worker():
         assert buy.call_sync() == sorted(paid)
+
+
+@pytest.mark.parametrize(("count", "polls"), [(2, 1), (12, 1), (1, 7), (3, 4)])
+@pytest.mark.parametrize("seconds", [0.1, 0.002])
+def test_several_timeouts_between_two_outcomes_all_expire_again(app, count, polls, seconds):
+    passes, has_given_up = [], threading.Event()
+
+    @app.task(backoff=0)
+    def buy(run: SyncRun):
+        passes.append(quotes := [])
+        with futures.ThreadPoolExecutor(count) as pool:
+            jobs = [pool.submit(run.step, f"ask-{n}", has_given_up.wait) for n in range(count)]
+            for job in (job for job in jobs for _ in range(polls)):
+                with suppress(futures.TimeoutError):
+                    quotes.append(job.result(seconds))
+            has_given_up.set()
+        run.effect(f"pay-{len(quotes)}", bool)
+        if len(passes) == 1:
+            raise RetryAfter(0)
+
+    with app.worker():
+        buy.submit_sync().result_sync(20)
+    assert passes == [[], []]

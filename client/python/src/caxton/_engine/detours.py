@@ -21,7 +21,7 @@ from caxton._engine.polls import Polls, watch_node_polls
 from caxton._engine.results import write
 from caxton._engine.scope import Operation, Scope, Waiter
 from caxton._engine.thread_hooks import has_branches
-from caxton._engine.thread_timeouts import BranchTimeout, extend, keys_here
+from caxton._engine.thread_timeouts import BranchTimeout, TimeoutSeries, extend, keys_here
 from caxton._engine.ticks import Ticks
 from caxton._log import log, unwrap
 from caxton._protocol import pb
@@ -49,7 +49,7 @@ class Detours:
 
     _recorded = 0
     _polls: Polls | None = None
-    _last_timeout = ""
+    _timeouts: TimeoutSeries | None = None
     # The timeout that a blocked loop's callers wait for, and until when.
     _awaited = ("", 0.0)
     # The deferred records of threads that may have passed their observations on.
@@ -244,36 +244,36 @@ class Detours:
         """The same for the handler's own thread, which may poll for long."""
         if extend(expiry.wait, self._holds, min(expiry.seconds, 1)):
             return True
-        self._thread_timed_out(expiry.seconds)
+        self._thread_timed_out(expiry)
         return False
 
     def _holds(self) -> bool:
-        entries, position = self._live.history.entries, self._scope.queue.position
-        last = entries.get(self._last_timeout)
-        if self._thread_key() in entries or (last and last.outcome == position):
+        if (series := self._series()).keys or series.next_key() in self._live.history.entries:
             return False  # It expired here before.
         own = not self._scope.owner and self._scope.activity.is_reader() and self._can_record()
         return own and self._live.divergence.holds_timeout()
 
     def awaits_thread_timeout(self) -> bool:
         """Whether a thread's wait once expired before the next outcome, and may do so again."""
-        key, now = self._thread_key(), time.monotonic()
+        key, now = self._series().next_key(), time.monotonic()
         if not (entry := self._live.history.entries.get(key)) or self._scope.queue.has_begun(key):
             return False
         if self._awaited[0] != key:
             self._awaited = key, now + 2 * entry.origin.lag_millis / 1000 + _GRACE_SECONDS
         return now < self._awaited[1]
 
-    def _thread_key(self) -> str:
-        stem = f"{_PREFIX}{self._scope.queue.last_observed()}-thread"
-        keys = (f"{stem}{number or ''}" for number in itertools.count())
-        return next(key for key in keys if key + VOID not in self._live.history.entries)
+    def _series(self) -> TimeoutSeries:
+        with self._live.lock:
+            position = self._scope.queue.last_observed()
+            if not (self._timeouts and self._timeouts.reaches(position)):
+                self._timeouts = TimeoutSeries(self._live.history, _PREFIX, position)
+            return self._timeouts
 
-    def _thread_timed_out(self, seconds: float) -> None:
+    def _thread_timed_out(self, expiry: Expiry) -> None:
         """Makes a replay hold back the next outcome until this wait has expired again."""
         live, scope = self._live, self._scope
         with live.lock:
-            key = self._thread_key()
+            key = self._series().next_key()
             known = key in live.history.entries
             contested = scope.queue.open or (
                 not scope.owner and scope.activity.has_unfinished_threads()
@@ -281,16 +281,14 @@ class Detours:
             useless = not contested or scope.queue.missing() or self._is_full()
             if scope.queue.has_begun(key) or (useless and not known) or not self._can_record():
                 return
-            # A loop that polls needs only one entry between two outcomes.
-            last = live.history.entries.get(self._last_timeout)
-            if last and last.outcome == scope.queue.position:
+            if not self._series().add(key, expiry.job):
                 return
-            self._last_timeout, self._recorded = key, self._recorded + 1
+            self._recorded += 1
             try:
                 operation = live.open(scope, key, pb.ENTRY_KIND_VALUE)
             except HandlerExit:
                 return
-            operation.ready, operation.origin.lag_millis = True, int(1000 * seconds)
+            operation.ready, operation.origin.lag_millis = True, int(1000 * expiry.seconds)
             self._joins.append(operation)
             start_remote(live, operation, None if known else pb.RunItem(step={"value": True}))
             live.scheduler.advance(scope)

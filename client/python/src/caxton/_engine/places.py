@@ -52,6 +52,8 @@ class Expiry(NamedTuple):
     seconds: float
     # Continues it for so many seconds, and returns whether it has got its result.
     wait: Callable[[float], bool]
+    # The future or thread that it waits for, if it is a single one.
+    job: object
 
 
 class Place(NamedTuple):

@@ -2,10 +2,11 @@
 
 import itertools
 import threading
+from collections import Counter
 from collections.abc import Callable, Iterator
 
 from caxton._engine import places
-from caxton._engine.history import VOID
+from caxton._engine.history import VOID, History
 from caxton._engine.invocation import Invocation
 from caxton._engine.operations import observe, start_remote
 from caxton._engine.scope import Operation
@@ -32,6 +33,33 @@ def extend(wait: Callable[[float], bool], holds: Callable[[], bool], seconds: fl
 def keys_here(prefix: str) -> Iterator[str]:
     name = places.thread_name()
     return (f"{prefix}{name}-{number}" for number in itertools.count())
+
+
+class TimeoutSeries:
+    """The expired waits of the handler's own thread between two other outcomes."""
+
+    def __init__(self, history: History, prefix: str, position: int) -> None:
+        self._entries, self._position = history.entries, position
+        self._stem = f"{prefix}{position}"
+        self.keys: list[str] = []
+        self._counts: Counter[object] = Counter()
+
+    def reaches(self, position: int) -> bool:
+        """Whether the outcome with this number is the one before it, or its own."""
+        own = filter(None, map(self._entries.get, reversed(self.keys)))
+        return position == self._position or any(each.outcome == position for each in own)
+
+    def next_key(self) -> str:
+        stem = f"{self._stem}-{len(self.keys)}-thread" if self.keys else f"{self._stem}-thread"
+        keys = (f"{stem}{number or ''}" for number in itertools.count())
+        return next(key for key in keys if key + VOID not in self._entries)
+
+    def add(self, key: str, job: object) -> bool:
+        """Returns False instead if the thread only seems to be polling."""
+        self._counts[job] += 1
+        if is_added := self._counts[job] <= _IN_A_ROW_MAX:
+            self.keys.append(key)
+        return is_added
 
 
 class BranchTimeout:

@@ -53,10 +53,11 @@ def watch_waits() -> None:
             # A notification is lost if it arrives just as a wait expires.
             return _is_ready(owner, is_get) or wait_in_order(condition, seconds)
 
-        expiry = Expiry(condition, max(timeout, 0), longer)
+        job = owner if isinstance(owner, Future) else None
+        expiry = Expiry(condition, max(timeout, 0), longer, job)
         # Other waits may be those of a limiter, which differ from pass to pass.
         joins = is_event or is_get or caller.f_globals.get("__name__") == Future.__module__
-        return _expired(activity, expiry, joins, owner)
+        return _expired(activity, expiry, joins)
 
     @wraps(plain_join)
     def join(thread: threading.Thread, timeout: float | None = None) -> None:
@@ -69,7 +70,7 @@ def watch_waits() -> None:
         if thread in activity.started:
             condition = threading.Condition()
             with condition:
-                _expired(activity, Expiry(condition, max(timeout, 0), longer), True, thread)
+                _expired(activity, Expiry(condition, max(timeout, 0), longer, thread), True)
 
     threading.Condition.wait = wait  # type: ignore[method-assign, assignment]
     threading.Thread.join = join  # type: ignore[method-assign, assignment]
@@ -89,7 +90,7 @@ def _is_ready(awaited: Any, is_get: bool = False) -> bool:
     return Future.done(awaited) if isinstance(awaited, Future) else is_get and awaited._qsize() > 0
 
 
-def _expired(activity: Watcher, expiry: Expiry, joins: bool, awaited: object) -> bool:
+def _expired(activity: Watcher, expiry: Expiry, joins: bool) -> bool:
     """Returns whether the wait has got its result after all."""
     if not (detours := activity.detours):
         return False
@@ -103,8 +104,7 @@ def _expired(activity: Watcher, expiry: Expiry, joins: bool, awaited: object) ->
         return False
     if detours.branch_expired(expiry):
         return True
-    is_job = isinstance(awaited, Future | threading.Thread)
-    if is_job and not _is_ready(awaited) and not hasattr(awaited, "_caxton_expired"):
+    if (job := expiry.job) and not _is_ready(job) and not hasattr(job, "_caxton_expired"):
         # Waiting for one job after another is no polling, so each gets a place.
-        cast(Any, awaited)._caxton_expired = fork_thread()
+        cast(Any, job)._caxton_expired = fork_thread()
     return False
