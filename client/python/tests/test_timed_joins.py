@@ -10,7 +10,7 @@ from contextlib import suppress
 import pytest
 
 from caxton import RetryAfter, RunFailed, SyncRun
-from caxton._engine import divergence, order
+from caxton._engine import detours, divergence, order
 
 
 @pytest.mark.parametrize("nested", [False, True])
@@ -265,3 +265,28 @@ def test_several_timeouts_between_two_outcomes_all_expire_again(app, count, poll
     with app.worker():
         buy.submit_sync().result_sync(20)
     assert passes == [[], []]
+
+
+@pytest.mark.long
+def test_polling_leaves_an_entry_for_a_later_timeout(app, monkeypatch):
+    monkeypatch.setattr(detours, "_RECORDED_MAX", 6)
+    passes, polled, has_given_up = [], threading.Event(), threading.Event()
+
+    @app.task(backoff=0)
+    def buy(run: SyncRun):
+        with futures.ThreadPoolExecutor() as pool:
+            job = pool.submit(run.step, "search", polled.wait)
+            for _ in range(10):
+                futures.wait([job], 0.05)
+            polled.set()
+            job.result()
+            quotes = futures.wait([pool.submit(run.step, "ask", has_given_up.wait)], 1).done
+            has_given_up.set()
+        passes.append(len(quotes))
+        run.effect(f"pay-{len(quotes)}", bool)
+        if len(passes) == 1:
+            raise RetryAfter(0)
+
+    with app.worker():
+        buy.submit_sync().result_sync(20)
+    assert passes == [0, 0]

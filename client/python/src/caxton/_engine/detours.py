@@ -48,6 +48,8 @@ class Detours:
     """A replay ends a timer without waiting if it is certain which entry is that timer's."""
 
     _recorded = 0
+    # Timeouts that follow another one have their own limit, because polling soon reaches it.
+    _repeats = 0
     _polls: Polls | None = None
     _timeouts: TimeoutSeries | None = None
     # The timeout that a blocked loop's callers wait for, and until when.
@@ -278,12 +280,17 @@ class Detours:
             contested = scope.queue.open or (
                 not scope.owner and scope.activity.has_unfinished_threads()
             )
-            useless = not contested or scope.queue.missing() or self._is_full()
+            is_repeat = bool(self._series().keys)
+            is_full = self._repeats >= _RECORDED_MAX if is_repeat else self._is_full()
+            useless = not contested or scope.queue.missing() or is_full
             if scope.queue.has_begun(key) or (useless and not known) or not self._can_record():
                 return
             if not self._series().add(key, expiry.job):
                 return
-            self._recorded += 1
+            if is_repeat:
+                self._repeats += 1
+            else:
+                self._recorded += 1
             try:
                 operation = live.open(scope, key, pb.ENTRY_KIND_VALUE)
             except HandlerExit:
