@@ -290,3 +290,31 @@ def test_polling_leaves_an_entry_for_a_later_timeout(app, monkeypatch):
     with app.worker():
         buy.submit_sync().result_sync(20)
     assert passes == [0, 0]
+
+
+@pytest.mark.long
+def test_a_recorded_timeout_expires_again_beyond_the_limit_for_one_job(app):
+    passes, polled, has_given_up = [], threading.Event(), threading.Event()
+
+    @app.task(backoff=0)
+    def buy(run: SyncRun):
+        with futures.ThreadPoolExecutor() as pool:
+            job = pool.submit(run.step, "search", polled.wait)
+            if not passes:
+                # Like the wait for an earlier job that expires just as that job ends.
+                threading.Event().wait(0.05)
+            for number in range(1000):
+                if number == 12:
+                    polled.set()
+                with suppress(futures.TimeoutError):
+                    job.result(0.05)
+            quotes = futures.wait([pool.submit(run.step, "ask", has_given_up.wait)], 1).done
+            has_given_up.set()
+        passes.append(len(quotes))
+        run.effect(f"pay-{len(quotes)}", bool)
+        if len(passes) == 1:
+            raise RetryAfter(0)
+
+    with app.worker():
+        buy.submit_sync().result_sync(20)
+    assert passes == [0, 0]

@@ -57,7 +57,7 @@ class TimeoutSeries:
     def add(self, key: str, job: object) -> bool:
         """Returns False instead if the thread only seems to be polling."""
         self._counts[job] += 1
-        if is_added := self._counts[job] <= _IN_A_ROW_MAX:
+        if is_added := self._counts[job] <= _IN_A_ROW_MAX or key in self._entries:
             self.keys.append(key)
         return is_added
 
