@@ -318,3 +318,37 @@ def test_a_recorded_timeout_expires_again_beyond_the_limit_for_one_job(app):
     with app.worker():
         buy.submit_sync().result_sync(20)
     assert passes == [0, 0]
+
+
+def test_a_retry_gets_past_timeouts_that_only_made_the_handler_give_up(app):
+    has_given_up = threading.Event()
+
+    @app.task(attempts=2, backoff=0)
+    def buy(run: SyncRun):
+        with futures.ThreadPoolExecutor() as pool:
+            job = pool.submit(run.step, "ask", has_given_up.wait)
+            if not any(futures.wait([job], 0.2).done for _ in range(3)):
+                has_given_up.set()
+                raise RuntimeError("the supplier is too slow")
+        return run.attempt
+
+    with app.worker():
+        assert buy.submit_sync().result_sync(20) == 2
+
+
+@pytest.mark.parametrize("error", [RuntimeError, TimeoutError])
+def test_a_later_error_keeps_a_timeout_that_a_payment_has_followed(app, error):
+    paid, has_paid = [], threading.Event()
+
+    @app.task(attempts=2, backoff=0)
+    def buy(run: SyncRun):
+        with futures.ThreadPoolExecutor() as pool:
+            count = len(futures.wait([pool.submit(run.step, "ask", has_paid.wait)], 0.3).done)
+            run.effect(f"pay-{count}", lambda _: paid.append(count))
+            has_paid.set()
+        if run.attempt == 1:
+            raise error
+
+    with app.worker():
+        buy.submit_sync().result_sync(20)
+    assert paid == [0]

@@ -35,7 +35,9 @@ _TIMEOUTS = (TimeoutError, asyncio.TimeoutError, futures.TimeoutError)
 # Beyond these limits, timers share entries: see Ticks.
 _CHAIN_MAX = 16
 _RECORDED_MAX = 1000
-_HOLD_SECONDS, _GRACE_SECONDS = 0.5, 60
+_HOLD_SECONDS = 0.5
+# How late a recorded timeout on a blocked loop may be. A replay may need fewer polls.
+_GRACE_SECONDS, _NEXT_POLL_SECONDS = 60, 3
 _TOLERANCE_MILLIS = 10
 _PERMANENT = (
     "a timeout in run %s will expire in every retry, because '%s' followed it. "
@@ -50,6 +52,8 @@ class Detours:
     _recorded = 0
     # Timeouts that follow another one have their own limit, because polling soon reaches it.
     _repeats = 0
+    # How many of the expired waits of threads an operation has followed.
+    _followed = 0
     _polls: Polls | None = None
     _timeouts: TimeoutSeries | None = None
     # The timeout that a blocked loop's callers wait for, and until when.
@@ -78,6 +82,7 @@ class Detours:
             self._replayed[detour.name] = detour
 
     def began(self, key: str) -> None:
+        self._followed = len(self._joins)
         shared, self._deferred = self._deferred, ()
         for record in shared + places.take_deferred():
             record()
@@ -165,9 +170,12 @@ class Detours:
             return
         first = unwrap(error)
         causes = (first, first.__cause__ or first.__context__)
-        timed_out = any(isinstance(each, _TIMEOUTS) for each in causes)
-        timed_out = timed_out and not isinstance(first, RetryAfter | OperationFailed)
+        gave_up = not isinstance(first, RetryAfter | OperationFailed)
+        timed_out = gave_up and any(isinstance(each, _TIMEOUTS) for each in causes)
         with live.lock:
+            if gave_up and not timed_out and not scope.queue.missing():
+                for join in self._joins[self._followed :]:
+                    self._withdraw(join.key)
             for join in list(self._joins) if timed_out else ():
                 if join.delivered:
                     self._deadlines[join] = ""
@@ -261,7 +269,8 @@ class Detours:
         if not (entry := self._live.history.entries.get(key)) or self._scope.queue.has_begun(key):
             return False
         if self._awaited[0] != key:
-            self._awaited = key, now + 2 * entry.origin.lag_millis / 1000 + _GRACE_SECONDS
+            grace = _NEXT_POLL_SECONDS if self._series().keys else _GRACE_SECONDS
+            self._awaited = key, now + 2 * entry.origin.lag_millis / 1000 + grace
         return now < self._awaited[1]
 
     def _series(self) -> TimeoutSeries:
