@@ -27,6 +27,8 @@ _TIMERS_PRUNED_AT = 256
 
 class Activity:
     notified_last: ConditionWait | None = None
+    # Until then, or until the code next waits, an expired wait may be looking for finished jobs.
+    collects_until = 0.0
 
     def __init__(self, on_quiet: Callable[[], None]) -> None:
         # The callbacks of a step's code matter only once it has begun an operation.
@@ -152,6 +154,10 @@ class Activity:
             if self._active_until.get(thread) == until:
                 self._active_until.pop(thread, None)
         return 0
+
+    def has_other_active_thread(self) -> bool:
+        others = self._active_until.keys() - {threading.get_ident()}
+        return any(map(self._is_active, others))
 
     def may_advance(self, waits: set[object]) -> bool:
         """Whether anything but these futures, such as a lock or a timer, can continue the code."""

@@ -10,7 +10,6 @@ import math
 import threading
 import time
 from collections.abc import Iterator
-from concurrent.futures import Future
 from contextlib import contextmanager
 from typing import Any, NamedTuple
 
@@ -18,12 +17,19 @@ from caxton._engine.branches import Branch
 from caxton._engine.order import Stall
 from caxton._engine.scope import Operation, Scope, Waiter
 from caxton._engine.thread_hooks import Joiners
-from caxton._engine.thread_waits import awaited_by, is_waiting
+from caxton._engine.thread_waits import (
+    awaited_by,
+    is_unfinished_future,
+    is_waiting,
+    loop_waits,
+    threads_of,
+    waits_for_all,
+)
 from caxton._protocol import pb
 from caxton._runtime import post
 
-# If a task waits for another thread, only the silence of its loop shows that.
-_SILENT_SECONDS = 4
+# A wait for a lock, event or queue may be unrelated to the task's threads, and then ends soon.
+_SILENT_SECONDS, _LONE_TASK_SECONDS = 4, 0.25
 CHECK_SECONDS = 0.5
 # A shorter sleep is not worth a replay.
 _SHORT_SLEEP_SECONDS = 0.5
@@ -50,6 +56,8 @@ class Blocker(NamedTuple):
     since: float
     # The future that it polls instead.
     polled: object = None
+    # It waits for threads, and not for an operation of its own.
+    is_join: bool = False
 
     def waits_for(self, caller: Caller) -> bool:
         return any(each() in self.awaited and begun >= self.since for each, begun in caller.joiners)
@@ -97,17 +105,34 @@ class BlockedLoops:
             # Between the chunks of a blocking stream, a task can await or run other code.
             elif asyncio.current_task(each.loop) is each.task:
                 found.append(each if is_waiting(each.thread) else each._replace(since=math.inf))
-        for loop, since in list(self._unanswered.items()):
-            thread, task = getattr(loop, "_thread_id", 0), asyncio.current_task(loop)
-            if since + _SILENT_SECONDS < time.monotonic() and self._is_own(root, task):
-                # A wrong guess is harmless if there is no other task to overtake.
-                is_alone = task in root.activity.tasks and root.activity.has_one_task()
-                if (members := awaited_by(thread, is_alone)) is not None:
-                    held = self._held(members, task, is_alone) if members else {task}
-                    found.append(Blocker(loop, thread, task, held, -math.inf))
-                elif is_waiting(thread):
-                    found.append(Blocker(loop, thread, task, set(), -math.inf))
-        return found
+        loops = {*list(self._unanswered), *list(loop_waits)}
+        return [*found, *filter(None, (self._joining_task(root, loop) for loop in loops))]
+
+    def _joining_task(self, root: Scope, loop: Any) -> Blocker | None:
+        now, wait = time.monotonic(), loop_waits.get(loop)
+        thread, task = getattr(loop, "_thread_id", 0), asyncio.current_task(loop)
+        is_silent = self._unanswered.get(loop, now) + _SILENT_SECONDS < now
+        if not (is_silent or wait) or not self._is_own(root, task):
+            return None
+        # A wrong guess is harmless if there is no other task to overtake.
+        is_alone = task in root.activity.tasks and root.activity.has_one_task()
+        if wait and is_alone:
+            begun, timeout = wait
+            is_silent |= begun + min(_LONE_TASK_SECONDS, (timeout or math.inf) / 4) < now
+        held = set[object]()
+        if members := awaited_by(thread, is_alone):
+            # If it needs every job, a working one cannot end the wait.
+            groups = (
+                [[each] for each in members] if is_alone or waits_for_all(thread) else [members]
+            )
+            held.update(*(self._held(each, task, is_alone) for each in groups))
+            if not is_silent:
+                held.discard(task)
+        elif members is not None:
+            held.update([task] if is_silent else [])
+        if held or (is_silent and (members is not None or is_waiting(thread))):
+            return Blocker(loop, thread, task, held, -math.inf, is_join=True)
+        return None
 
     def seconds_until_unwinding(self, root: Scope, loop: Loop | None) -> float:
         """This is finite if the run blocks that loop, and has no call, thread or timer to lose."""
@@ -137,11 +162,11 @@ class BlockedLoops:
 
         If they only wait for locks and the like, it returns the task, for all that it has started.
         """
-        if any(_is_unfinished(each) and not hasattr(each, "_caxton_runner") for each in members):
+        if any(is_unfinished_future(e) and not hasattr(e, "_caxton_runner") for e in members):
             return set()
         callers, seen = {waiter.thread for waiter in self.callers}, set[threading.Thread]()
         while members:
-            for thread in set(_threads_of(members.pop())) - seen:
+            for thread in set(threads_of(members.pop())) - seen:
                 seen.add(thread)
                 if thread.ident not in callers:
                     if (further := awaited_by(thread.ident or 0, counts_timed)) is None:
@@ -190,7 +215,13 @@ class BlockedLoops:
     def release_caller(self, scope: Scope, blockers: list[Blocker]) -> None:
         own = dict(pair for each in blockers for pair in self._may_pass(scope, each).items())
         settled = (waiter for waiter, each in own.items() if each.number)
-        if first := min(settled, key=lambda waiter: own[waiter].number or 0, default=None):
+        first = min(settled, key=lambda waiter: own[waiter].number or 0, default=None)
+        number = (first and own[first].number) or math.inf
+        # In a replay, another of the threads may not have reached its earlier operation yet.
+        missing = own and all(each.is_join for each in blockers) and scope.queue.missing()
+        if missing and missing.origin.turn <= number and scope.queue.holds_deadline(missing):
+            return
+        if first:
             detours = scope.activity.detours
             if own[first].ready and not (detours and detours.awaits_thread_timeout()):
                 scope.queue.take_early(own[first])
@@ -206,15 +237,3 @@ def _is_needed(call: Operation) -> bool:
     if call.kind == pb.ENTRY_KIND_STEP and call.abandoned:
         return bool(call.inner and call.inner.running)
     return bool(call.inner or call.racing) or not call.is_idle(False)
-
-
-def _is_unfinished(member: object) -> bool:
-    # The engine replaces `done` on some futures, to record polls.
-    return isinstance(member, Future) and not Future.done(member)
-
-
-def _threads_of(member: Any) -> list[threading.Thread]:
-    """A job that has not begun waits for any thread of its pool."""
-    if _is_unfinished(member) and hasattr(member, "_caxton_runner"):
-        return list(member._caxton_runner or member._caxton_pool_threads)
-    return [member] if isinstance(member, threading.Thread) else []

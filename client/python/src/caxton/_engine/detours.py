@@ -3,25 +3,26 @@
 import asyncio
 import itertools
 import json
-import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from concurrent import futures
 from contextvars import Context, copy_context
 from typing import Any
 
 from caxton._engine import places
 from caxton._engine.completions import timeout_of
+from caxton._engine.handler_timeouts import HandlerTimeouts
 from caxton._engine.history import VOID
 from caxton._engine.invocation import Invocation
+from caxton._engine.joined_jobs import JoinedJob
 from caxton._engine.markers import record_unordered
-from caxton._engine.operations import start_local, start_remote
+from caxton._engine.operations import start_local
 from caxton._engine.pauses import admit
 from caxton._engine.places import Detour, Expiry
 from caxton._engine.polls import Polls, watch_node_polls
 from caxton._engine.results import write
 from caxton._engine.scope import Operation, Scope, Waiter
 from caxton._engine.thread_hooks import has_branches
-from caxton._engine.thread_timeouts import BranchTimeout, TimeoutSeries, extend, keys_here
+from caxton._engine.thread_timeouts import BranchTimeout, extend, is_overtaken, keys_here
 from caxton._engine.ticks import Ticks
 from caxton._log import log, unwrap
 from caxton._protocol import pb
@@ -36,8 +37,6 @@ _TIMEOUTS = (TimeoutError, asyncio.TimeoutError, futures.TimeoutError)
 _CHAIN_MAX = 16
 _RECORDED_MAX = 1000
 _HOLD_SECONDS = 0.5
-# How late a recorded timeout on a blocked loop may be. A replay may need fewer polls.
-_GRACE_SECONDS, _NEXT_POLL_SECONDS = 60, 3
 _TOLERANCE_MILLIS = 10
 _PERMANENT = (
     "a timeout in run %s will expire in every retry, because '%s' followed it. "
@@ -50,14 +49,9 @@ class Detours:
     """A replay ends a timer without waiting if it is certain which entry is that timer's."""
 
     _recorded = 0
-    # Timeouts that follow another one have their own limit, because polling soon reaches it.
-    _repeats = 0
     # How many of the expired waits of threads an operation has followed.
     _followed = 0
     _polls: Polls | None = None
-    _timeouts: TimeoutSeries | None = None
-    # The timeout that a blocked loop's callers wait for, and until when.
-    _awaited = ("", 0.0)
     # The deferred records of threads that may have passed their observations on.
     _deferred: tuple[Callable[[], None], ...] = ()
     # The turn that the last timer began, and how many timers in a row led to it.
@@ -103,7 +97,10 @@ class Detours:
         live, queue = self._live, self._scope.queue
         if key not in live.history.entries and queue.missing() and not queue.reordered:
             acts = live.scheduler.operations[key].kind == pb.ENTRY_KIND_EFFECT
-            queue.reordered = acts and any(map(self._was_bypassed, self._records))
+            queue.lost_timeout = acts and not self._scope.owner and self._timeouts.has_lost_one()
+            queue.reordered = queue.lost_timeout or (
+                acts and any(map(self._was_bypassed, self._records))
+            )
 
     def job_ends_after(self, name: str, outcome: float) -> None:
         """A job that waits for a retried operation ends later than its entry says."""
@@ -137,7 +134,7 @@ class Detours:
         detour.ended, scope = True, self._scope
         if detour.claimed or detour.cancelled():
             return None
-        if not self._can_record() or not scope.activity.watched:
+        if not self.can_record() or not scope.activity.watched:
             return detour.resume()
         if self._claim(detour, self._interrupted(detour)) or self._claim(detour, detour.name):
             return None
@@ -161,12 +158,12 @@ class Detours:
     def failed(self, error: Exception) -> None:
         """A timeout that only made the code fail gets its full time again in the next try."""
         live, scope = self._live, self._scope
-        if scope.ticks and self._can_record() and not isinstance(unwrap(error), RetryAfter):
+        if scope.ticks and self.can_record() and not isinstance(unwrap(error), RetryAfter):
             with live.lock:
                 own = self._begun()
                 for key in scope.ticks.since(max((each.origin.turn for each in own), default=0)):
                     self._withdraw(key)
-        if not self._can_record():
+        if not self.can_record():
             return
         first = unwrap(error)
         causes = (first, first.__cause__ or first.__context__)
@@ -220,7 +217,7 @@ class Detours:
     def watch_polls(self, future: futures.Future[Any], job: places.Place) -> None:
         if job.branch:
             watch_node_polls(future, job.branch)
-        elif self._can_record():
+        elif self.can_record():
             with self._live.lock:
                 self._polls = self._polls or Polls(self._live)
             self._polls.watch(future, job)
@@ -237,84 +234,47 @@ class Detours:
 
     def branch_expired(self, expiry: Expiry) -> bool:
         """Returns whether the wait has got its result after all."""
-        if not self._can_record() or not (timeout := BranchTimeout(self._live, _PREFIX)).key:
+        if not self.can_record() or not (timeout := BranchTimeout(self._live, _PREFIX)).key:
             return False
         rest = 0 if timeout.recorded else expiry.seconds
         if extend(expiry.wait, timeout.is_early, rest):
             return True
-        if timeout.is_overtaken(expiry.wait):
+        if not timeout.recorded and is_overtaken(expiry.wait, self._scope.activity.active_for):
             return True
-        if timeout.recorded or not self._is_full():
+        if timeout.recorded or not self.is_full():
             self._recorded += 1
-            operation = timeout.expire(expiry.condition, expiry.seconds)
-            self._joins.append(operation)
+            self._joins.append(timeout.expire(expiry.condition, expiry.seconds))
         return False
 
     def thread_expired(self, expiry: Expiry) -> bool:
         """The same for the handler's own thread, which may poll for long."""
-        if extend(expiry.wait, self._holds, min(expiry.seconds, 1)):
-            return True
-        self._thread_timed_out(expiry)
-        return False
-
-    def _holds(self) -> bool:
-        if (series := self._series()).keys or series.next_key() in self._live.history.entries:
-            return False  # It expired here before.
-        own = not self._scope.owner and self._scope.activity.is_reader() and self._can_record()
-        return own and self._live.divergence.holds_timeout()
+        return self._timeouts.expired(expiry, self)
 
     def awaits_thread_timeout(self) -> bool:
-        """Whether a thread's wait once expired before the next outcome, and may do so again."""
-        key, now = self._series().next_key(), time.monotonic()
-        if not (entry := self._live.history.entries.get(key)) or self._scope.queue.has_begun(key):
-            return False
-        if self._awaited[0] != key:
-            grace = _NEXT_POLL_SECONDS if self._series().keys else _GRACE_SECONDS
-            self._awaited = key, now + 2 * entry.origin.lag_millis / 1000 + grace
-        return now < self._awaited[1]
+        return not self._scope.owner and self._timeouts.is_awaited()
 
-    def _series(self) -> TimeoutSeries:
+    def add_job(self, function: object, arguments: Iterable[object]) -> JoinedJob | None:
         with self._live.lock:
-            position = self._scope.queue.last_observed()
-            if not (self._timeouts and self._timeouts.reaches(position)):
-                self._timeouts = TimeoutSeries(self._live.history, _PREFIX, position)
-            return self._timeouts
+            return self._timeouts.jobs.add(function, arguments) if self.can_record() else None
 
-    def _thread_timed_out(self, expiry: Expiry) -> None:
-        """Makes a replay hold back the next outcome until this wait has expired again."""
-        live, scope = self._live, self._scope
-        with live.lock:
-            key = self._series().next_key()
-            known = key in live.history.entries
-            contested = scope.queue.open or (
-                not scope.owner and scope.activity.has_unfinished_threads()
-            )
-            is_repeat = bool(self._series().keys)
-            is_full = self._repeats >= _RECORDED_MAX if is_repeat else self._is_full()
-            useless = not contested or scope.queue.missing() or is_full
-            if scope.queue.has_begun(key) or (useless and not known) or not self._can_record():
-                return
-            if not self._series().add(key, expiry.job):
-                return
-            if is_repeat:
-                self._repeats += 1
-            else:
-                self._recorded += 1
-            try:
-                operation = live.open(scope, key, pb.ENTRY_KIND_VALUE)
-            except HandlerExit:
-                return
-            operation.ready, operation.origin.lag_millis = True, int(1000 * expiry.seconds)
-            self._joins.append(operation)
-            start_remote(live, operation, None if known else pb.RunItem(step={"value": True}))
-            live.scheduler.advance(scope)
+    def add_join(self, operation: Operation, counts: bool) -> None:
+        self._recorded += counts
+        self._joins.append(operation)
 
     @lazy
-    def _records(self) -> dict[str, Any]:
+    def _timeouts(self) -> HandlerTimeouts:
+        return HandlerTimeouts(self._live, _PREFIX, self._contents)
+
+    @lazy
+    def _contents(self) -> dict[str, Any]:
         prefix = self._scope.prefix
         entries = self._live.history.begun_in(prefix)
         own = [each for each in entries if each.key.startswith(prefix + _PREFIX) and each.result]
         return {each.key: json.loads(each.result) for each in own}
+
+    @lazy
+    def _records(self) -> dict[str, Any]:
+        return {key: each for key, each in self._contents.items() if "mark" in each}
 
     @lazy
     def _keys_by_mark(self) -> dict[str, list[str]]:
@@ -328,7 +288,7 @@ class Detours:
     ) -> bool:
         for key in self._keys_by_mark.get(mark, ()):
             suits = not fits or fits(self._records[key], detour)
-            if suits and not self._scope.queue.has_begun(key) and self._can_record():
+            if suits and not self._scope.queue.has_begun(key) and self.can_record():
                 self._open(detour, key)
                 return True
         return False
@@ -339,12 +299,12 @@ class Detours:
             return True
         if detour.deadline:
             contested = bool(scope.queue.open or not scope.owner)
-            return contested and detour.depth < _CHAIN_MAX and not self._is_full()
+            return contested and detour.depth < _CHAIN_MAX and not self.is_full()
         alone = not scope.queue.open and scope.activity.has_one_task()
         if alone and not scope.activity.has_timers():
             scope.queue.reacting = True
             return False
-        return detour.depth < _CHAIN_MAX and not self._is_full()
+        return detour.depth < _CHAIN_MAX and not self.is_full()
 
     def _open(self, detour: Detour, key: str) -> None:
         live, scope, earlier = self._live, self._scope, self._records.get(key)
@@ -405,10 +365,10 @@ class Detours:
             scope.ticks = Ticks(live.history, prefix, scope.activity, write)
         return scope.ticks
 
-    def _is_full(self) -> bool:
+    def is_full(self) -> bool:
         return self._recorded >= _RECORDED_MAX
 
-    def _can_record(self) -> bool:
+    def can_record(self) -> bool:
         live, scope = self._live, self._scope
         over = scope.returned or scope.closed or (live.ended.done and not scope.owner)
         return not (over or live.journal.older_cluster or live.framework_keys)

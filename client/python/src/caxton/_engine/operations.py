@@ -198,6 +198,9 @@ async def _observe(live: Invocation, operation: Operation, meanwhile: Work | Non
         exit = scope.exit()
         await wait_for_tools(live, scope, operation)
         raise exit
+    if waiter.is_early and not asyncio._get_running_loop():
+        # The next outcome must not take longer than a short timeout of the blocked loop.
+        scope.activity.watch_thread()
     if scope.queue.passed:
         scope.queue.passed.observer = scope.branch()
     if live.observer:

@@ -84,6 +84,8 @@ class DeliveryQueue(Generic[T]):
         self.passed = PassedBranches(history)
         # The code is known to have seen another order than before.
         self.reordered = False
+        # That is because a wait of the handler's own thread or loop has not expired again.
+        self.lost_timeout = False
         # The name of the operations whose limiter is too small for the recorded order.
         self._lowered: str | None = None
         # The first version marker without an entry, until the replay has caught up.
@@ -188,6 +190,13 @@ class DeliveryQueue(Generic[T]):
             return True
         waits = self._waited(missing) < _PATIENCE_SECONDS or time.monotonic() < self.deadline
         return waits or self._is_queued(missing)
+
+    def may_begin(self, entry: Message) -> bool:
+        """Whether to wait for a recorded operation although no outcome is being held for it."""
+        if not (missing := self.missing()):
+            return False
+        lag = 2 * max(entry.origin.lag_millis, missing.origin.lag_millis) / 1000
+        return self._waited(missing) < _PATIENCE_SECONDS + lag or self.holds_deadline(missing)
 
     def hold(self, ticket: T) -> None:
         """The rest of a replay may still cancel an operation, so it must not act before then."""

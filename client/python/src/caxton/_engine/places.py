@@ -14,7 +14,7 @@ from dataclasses import dataclass, field
 from itertools import dropwhile, islice, takewhile
 from traceback import walk_stack
 from types import FrameType, MappingProxyType
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from caxton._engine.branches import Branch
 from caxton._engine.variables import Variable, callers_variables
@@ -54,6 +54,8 @@ class Expiry(NamedTuple):
     wait: Callable[[float], bool]
     # The future or thread that it waits for, if it is a single one.
     job: object
+    # All futures or threads that it waits for. An event or queue does not show them.
+    members: list[Any]
 
 
 class Place(NamedTuple):

@@ -116,6 +116,8 @@ class Scope(KeySpace):
 
     def may_be_ahead(self) -> bool:
         """Threads take a lock in any order, so one of them can be ahead without any divergence."""
+        if self.queue.lost_timeout and asyncio._get_running_loop():
+            return False
         joins_them = threading.get_ident() == self.activity.first_thread
         return self.activity.has_threads() and not (joins_them and self.queue.reordered)
 

@@ -8,7 +8,7 @@ import sys
 import threading
 import time
 import weakref
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import suppress
 from contextvars import Context, ContextVar, copy_context
@@ -20,7 +20,7 @@ from typing import Any
 from caxton._engine.blocked import ThreadWatch
 from caxton._engine.branches import Branch
 from caxton._engine.call_sites import branch_site, call_site
-from caxton._engine.loop_hooks import current_activity
+from caxton._engine.loop_hooks import Joined, Watcher, current_activity
 from caxton._engine.places import START, fork_thread, place
 from caxton._runtime import Promise
 
@@ -77,6 +77,23 @@ def handler_context() -> Context | None:
     return copy_context() if current_activity.get() else starter()
 
 
+def _joined_job(activity: Watcher, function: object, args: Iterable[object]) -> Joined | None:
+    """Only the handler's own thread or loop starts its jobs in the same order in every pass."""
+    is_own = current_activity.get() and not activity.in_call and not is_started_by_handler()
+    return activity.detours.add_job(function, args) if is_own and activity.detours else None
+
+
+def _end_with(thread: Any, joined: Joined) -> None:
+    def run() -> None:
+        del thread.run
+        try:
+            plain()
+        finally:
+            joined.end()
+
+    plain, thread.run, thread._caxton_joined = thread.run, run, joined
+
+
 def leave_handler() -> None:
     """A forked child's waits and threads are not part of the handler that forked it."""
     current_activity.set(None)
@@ -111,6 +128,8 @@ def watch_threads() -> None:
         if detours:
             detours.share_polls()
 
+        joined = None if is_awaited else _joined_job(activity, function, args)
+
         def run() -> Any:
             token, outer = submitter.set(context), branch_site.set(site)
             has_branches.set(False)
@@ -123,6 +142,8 @@ def watch_threads() -> None:
                     detours.share_polls()
                 return result
             finally:
+                if joined:
+                    joined.end()
                 vars(runner.pop()).pop("_caxton_joiners", None)
                 submitter.reset(token)
                 branch_site.reset(outer)
@@ -147,7 +168,9 @@ def watch_threads() -> None:
         finally:
             if reader:
                 activity.watch_thread()
-        vars(future).update(_caxton_runner=runner, _caxton_pool_threads=pool._threads)
+        vars(future).update(
+            _caxton_runner=runner, _caxton_pool_threads=pool._threads, _caxton_joined=joined
+        )
         future.add_done_callback(end)
         if detours:
             detours.watch_polls(future, own)
@@ -171,6 +194,9 @@ def watch_threads() -> None:
             # A library may start its background thread in only one pass.
             if not (activity.in_call or thread.daemon):
                 thread._caxton_place = fork_thread()
+            target, args = getattr(thread, "_target", None), getattr(thread, "_args", ())
+            if not thread.ident and (joined := _joined_job(activity, target, args)):
+                _end_with(thread, joined)
             activity.started.append(thread)
         plain_start(thread)
 

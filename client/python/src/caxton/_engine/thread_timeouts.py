@@ -2,11 +2,10 @@
 
 import itertools
 import threading
-from collections import Counter
 from collections.abc import Callable, Iterator
 
 from caxton._engine import places
-from caxton._engine.history import VOID, History
+from caxton._engine.history import VOID
 from caxton._engine.invocation import Invocation
 from caxton._engine.operations import observe, start_remote
 from caxton._engine.scope import Operation
@@ -16,7 +15,7 @@ from caxton._runtime import run_sync
 _HOLD_SECONDS = 0.1
 _SETTLING_POLLS = 50
 # A loop that polls must not use up the run's entries.
-_IN_A_ROW_MAX = 8
+IN_A_ROW_MAX = 8
 
 
 def extend(wait: Callable[[float], bool], holds: Callable[[], bool], seconds: float) -> bool:
@@ -30,36 +29,19 @@ def extend(wait: Callable[[float], bool], holds: Callable[[], bool], seconds: fl
     return False
 
 
+def is_overtaken(wait: Callable[[float], bool], is_reacting: Callable[[], object]) -> bool:
+    """Lets an outcome that has already been delivered reach the waiting thread."""
+    for _ in range(_SETTLING_POLLS):
+        if not is_reacting():
+            return wait(0)
+        if wait(_HOLD_SECONDS / 10):
+            return True
+    return False
+
+
 def keys_here(prefix: str) -> Iterator[str]:
     name = places.thread_name()
     return (f"{prefix}{name}-{number}" for number in itertools.count())
-
-
-class TimeoutSeries:
-    """The expired waits of the handler's own thread between two other outcomes."""
-
-    def __init__(self, history: History, prefix: str, position: int) -> None:
-        self._entries, self._position = history.entries, position
-        self._stem = f"{prefix}{position}"
-        self.keys: list[str] = []
-        self._counts: Counter[object] = Counter()
-
-    def reaches(self, position: int) -> bool:
-        """Whether the outcome with this number is the one before it, or its own."""
-        own = filter(None, map(self._entries.get, reversed(self.keys)))
-        return position == self._position or any(each.outcome == position for each in own)
-
-    def next_key(self) -> str:
-        stem = f"{self._stem}-{len(self.keys)}-thread" if self.keys else f"{self._stem}-thread"
-        keys = (f"{stem}{number or ''}" for number in itertools.count())
-        return next(key for key in keys if key + VOID not in self._entries)
-
-    def add(self, key: str, job: object) -> bool:
-        """Returns False instead if the thread only seems to be polling."""
-        self._counts[job] += 1
-        if is_added := self._counts[job] <= _IN_A_ROW_MAX or key in self._entries:
-            self.keys.append(key)
-        return is_added
 
 
 class BranchTimeout:
@@ -69,7 +51,7 @@ class BranchTimeout:
         self._live, self._queue = live, live.root.queue
         entries, keys = live.history.entries, keys_here(prefix)
         free = (k for k in keys if not self._queue.has_begun(k) and k + VOID not in entries)
-        self.key = next(free) if places.place.get().expiries < _IN_A_ROW_MAX else ""
+        self.key = next(free) if places.place.get().expiries < IN_A_ROW_MAX else ""
         self.recorded = entries.get(self.key)
 
     def is_early(self) -> bool:
@@ -79,15 +61,6 @@ class BranchTimeout:
                 return False
             missing = self._queue.missing()
             return bool(missing) and self._queue.holds_deadline(missing)
-
-    def is_overtaken(self, wait: Callable[[float], bool]) -> bool:
-        """Lets an outcome that has already been delivered reach the waiting thread."""
-        for _ in range(0 if self.recorded else _SETTLING_POLLS):
-            if not self._live.root.activity.active_for():
-                return wait(0)
-            if wait(_HOLD_SECONDS / 10):
-                return True
-        return False
 
     def expire(self, condition: threading.Condition, seconds: float) -> Operation:
         """Returns in the timeout's turn. The caller then looks for its result once more."""

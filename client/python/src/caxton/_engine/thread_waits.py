@@ -1,9 +1,11 @@
 """Reads from another thread's stack what that thread is waiting for."""
 
 import dis
+import gc
 import sys
 import threading
 from collections.abc import Collection
+from concurrent.futures import ALL_COMPLETED, Future
 from functools import lru_cache
 from itertools import islice
 from traceback import walk_stack
@@ -19,9 +21,13 @@ _JOINS = {
     ("concurrent.futures._base", "wait"): "fs",
     ("concurrent.futures._base", "as_completed"): "fs",
 }
-_JOIN_FRAMES = 8
+_JOIN_FRAMES = 16
 # Code holds the locks of these packages only briefly.
 _BRIEF_LOCKS = ("caxton", "concurrent", "logging", "queue", "threading")
+
+
+# The loops that a handler is blocking in a wait of `threading`, with its start and timeout.
+loop_waits: dict[object, tuple[float, float | None]] = {}
 
 
 def is_waiting(thread: int) -> bool:
@@ -38,21 +44,60 @@ def awaited_by(thread: int, counts_timed: bool) -> list[Any] | None:
     """
     if not (top := _top_frame(thread)):
         return None
+    if _module(top) == "caxton._engine.joined_jobs":
+        return []  # A replay keeps this job from ending.
     if _module(top) not in _WAITING_MODULES:
         is_brief = _module(top).partition(".")[0] in _BRIEF_LOCKS
         return [] if not is_brief and top.f_lasti in _acquisitions(top.f_code) else None
     names = top.f_locals if (_module(top), top.f_code.co_name) == ("threading", "wait") else {}
     if "waiter" in names and not (names["self"]._waiters and names["waiter"].locked()):
         return None  # It has been notified.
-    for frame, _ in islice(walk_stack(top), _JOIN_FRAMES):
-        if name := _JOINS.get((_module(frame), frame.f_code.co_name)):
-            value = frame.f_locals.get(name)
-            return list(value) if isinstance(value, Collection) else [value]
+    if (members := joined_in(top)) is not None:
+        return members
     return [] if "waiter" in names and (counts_timed or names["timeout"] is None) else None
 
 
+def joined_in(top: FrameType) -> list[Any] | None:
+    """Returns the threads or futures for which the function with this frame is waiting."""
+    if not (frame := _join_frame(top)):
+        return None
+    value = frame.f_locals.get(_JOINS[_module(frame), frame.f_code.co_name])
+    return list(value) if isinstance(value, Collection) else [value]
+
+
+def waits_for_all(thread: int) -> bool:
+    frame = (top := _top_frame(thread)) and _join_frame(top)
+    return bool(frame and frame.f_locals.get("return_when") == ALL_COMPLETED)
+
+
+def is_unfinished_future(member: object) -> bool:
+    # The engine replaces `done` on some futures, to record polls.
+    return isinstance(member, Future) and not Future.done(member)
+
+
+def threads_of(member: Any) -> list[threading.Thread]:
+    """A job that has not begun waits for any thread of its pool."""
+    if is_unfinished_future(member) and hasattr(member, "_caxton_runner"):
+        return list(member._caxton_runner or member._caxton_pool_threads)
+    return [member] if isinstance(member, threading.Thread) else []
+
+
+def _join_frame(top: FrameType) -> FrameType | None:
+    frames = (frame for frame, _ in islice(walk_stack(top), _JOIN_FRAMES))
+    return next((f for f in frames if (_module(f), f.f_code.co_name) in _JOINS), None)
+
+
 def _top_frame(thread: int) -> FrameType | None:
-    return None if thread == threading.get_ident() else sys._current_frames().get(thread)
+    if thread == threading.get_ident():
+        return None
+    # Python 3.11 can deadlock if a garbage collection begins during this call.
+    if collects := sys.version_info[:2] == (3, 11) and gc.isenabled():
+        gc.disable()
+    try:
+        return sys._current_frames().get(thread)
+    finally:
+        if collects:
+            gc.enable()
 
 
 def _module(frame: FrameType) -> str:

@@ -1,16 +1,20 @@
 """Orders the waits of a handler's threads, and reports the ones whose time is up."""
 
+import asyncio
 import queue
 import sys
 import threading
+import time
 from concurrent.futures import Future
 from functools import cache, wraps
+from types import FrameType
 from typing import Any, cast
 
 from caxton._engine.loop_hooks import Watcher, current_activity
 from caxton._engine.node_deadlines import ends_in_time
 from caxton._engine.places import Expiry, current_branch, fork_thread, waiting_site
 from caxton._engine.thread_hooks import handler_context, has_branches, starter, submitter
+from caxton._engine.thread_waits import joined_in, loop_waits
 from caxton._engine.wake_order import ConditionWait
 
 
@@ -39,11 +43,18 @@ def watch_waits() -> None:
     @wraps(plain_wait)
     def wait(condition: threading.Condition, timeout: float | None = None) -> bool:
         """Futures, events, queues and semaphores all wait here."""
-        if wait_in_order(condition, timeout):
-            return True
-        if not timeout or not (activity := handlers_activity()):
+        loop = _begin_wait(timeout)
+        try:
+            if wait_in_order(condition, timeout):
+                return True
+            return bool(timeout and wait_expired(condition, timeout, sys._getframe(1)))
+        finally:
+            if loop:
+                loop_waits.pop(loop, None)
+
+    def wait_expired(condition: threading.Condition, timeout: float, frame: FrameType) -> bool:
+        if not (activity := handlers_activity()):
             return False
-        frame = sys._getframe(1)
         owner = frame.f_locals.get("self")
         is_event = isinstance(owner, threading.Event)
         is_get = isinstance(owner, queue.Queue) and frame.f_code.co_name == "get"
@@ -54,7 +65,7 @@ def watch_waits() -> None:
             return _is_ready(owner, is_get) or wait_in_order(condition, seconds)
 
         job = owner if isinstance(owner, Future) else None
-        expiry = Expiry(condition, max(timeout, 0), longer, job)
+        expiry = Expiry(condition, max(timeout, 0), longer, job, joined_in(sys._getframe()) or [])
         # Other waits may be those of a limiter, which differ from pass to pass.
         joins = is_event or is_get or caller.f_globals.get("__name__") == Future.__module__
         return _expired(activity, expiry, joins)
@@ -65,15 +76,30 @@ def watch_waits() -> None:
             plain_join(thread, seconds)
             return not thread.is_alive()
 
-        if longer(timeout) or not timeout or not (activity := handlers_activity()):
-            return
-        if thread in activity.started:
-            condition = threading.Condition()
-            with condition:
-                _expired(activity, Expiry(condition, max(timeout, 0), longer, thread), True)
+        loop = _begin_wait(timeout)
+        try:
+            if longer(timeout) or not timeout or not (activity := handlers_activity()):
+                return
+            if thread in activity.started:
+                with (condition := threading.Condition()):
+                    expiry = Expiry(condition, max(timeout, 0), longer, thread, [thread])
+                    _expired(activity, expiry, True)
+        finally:
+            if loop:
+                loop_waits.pop(loop, None)
 
     threading.Condition.wait = wait  # type: ignore[method-assign, assignment]
     threading.Thread.join = join  # type: ignore[method-assign, assignment]
+
+
+def _begin_wait(timeout: float | None) -> object:
+    """Returns the loop that the handler's code blocks, if any."""
+    if not (activity := current_activity.get()):
+        return None
+    activity.collects_until = 0
+    if loop := asyncio._get_running_loop():
+        loop_waits[loop] = time.monotonic(), timeout
+    return loop
 
 
 def handlers_activity() -> Watcher | None:
