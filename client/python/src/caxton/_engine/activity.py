@@ -29,6 +29,8 @@ class Activity:
     notified_last: ConditionWait | None = None
     # Until then, or until the code next waits, an expired wait may be looking for finished jobs.
     collects_until = 0.0
+    # The code is in a wait of `threading` that has no timeout.
+    waits_untimed = False
 
     def __init__(self, on_quiet: Callable[[], None]) -> None:
         # The callbacks of a step's code matter only once it has begun an operation.

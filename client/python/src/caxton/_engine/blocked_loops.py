@@ -24,6 +24,7 @@ from caxton._engine.thread_waits import (
     loop_waits,
     threads_of,
     waits_for_all,
+    without_duplicates,
 )
 from caxton._protocol import pb
 from caxton._runtime import post
@@ -121,10 +122,10 @@ class BlockedLoops:
             is_silent |= begun + min(_LONE_TASK_SECONDS, (timeout or math.inf) / 4) < now
         held = set[object]()
         if members := awaited_by(thread, is_alone):
+            members = without_duplicates(members)
             # If it needs every job, a working one cannot end the wait.
-            groups = (
-                [[each] for each in members] if is_alone or waits_for_all(thread) else [members]
-            )
+            needs_all = is_alone or waits_for_all(thread)
+            groups = [[each] for each in members] if needs_all else [members]
             held.update(*(self._held(each, task, is_alone) for each in groups))
             if not is_silent:
                 held.discard(task)

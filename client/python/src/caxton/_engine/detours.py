@@ -10,6 +10,7 @@ from typing import Any
 
 from caxton._engine import places
 from caxton._engine.completions import timeout_of
+from caxton._engine.divergence import ACTING_KINDS
 from caxton._engine.handler_timeouts import HandlerTimeouts
 from caxton._engine.history import VOID
 from caxton._engine.invocation import Invocation
@@ -21,7 +22,7 @@ from caxton._engine.places import Detour, Expiry
 from caxton._engine.polls import Polls, watch_node_polls
 from caxton._engine.results import write
 from caxton._engine.scope import Operation, Scope, Waiter
-from caxton._engine.thread_hooks import has_branches
+from caxton._engine.thread_hooks import has_branches, is_started_by_handler
 from caxton._engine.thread_timeouts import BranchTimeout, extend, is_overtaken, keys_here
 from caxton._engine.ticks import Ticks
 from caxton._log import log, unwrap
@@ -51,6 +52,8 @@ class Detours:
     _recorded = 0
     # How many of the expired waits of threads an operation has followed.
     _followed = 0
+    # The same for an effect or child, which a retry must not replace with another.
+    _acted_on = 0
     _polls: Polls | None = None
     # The deferred records of threads that may have passed their observations on.
     _deferred: tuple[Callable[[], None], ...] = ()
@@ -77,6 +80,9 @@ class Detours:
 
     def began(self, key: str) -> None:
         self._followed = len(self._joins)
+        is_own = self._joins and not is_started_by_handler()
+        if is_own and self._live.scheduler.operations[key].kind in ACTING_KINDS:
+            self._acted_on = self._followed
         shared, self._deferred = self._deferred, ()
         for record in shared + places.take_deferred():
             record()
@@ -173,7 +179,7 @@ class Detours:
             if gave_up and not timed_out and not scope.queue.missing():
                 for join in self._joins[self._followed :]:
                     self._withdraw(join.key)
-            for join in list(self._joins) if timed_out else ():
+            for join in self._joins[self._acted_on :] if timed_out else ():
                 if join.delivered:
                     self._deadlines[join] = ""
                 else:

@@ -7,12 +7,13 @@ until that wait has expired again, and extends the waits that have no record.
 import asyncio
 import itertools
 import json
+import operator
 from collections import Counter
-from typing import Any, Protocol
+from typing import Any, NamedTuple, Protocol
 
 from caxton._engine.history import VOID, History
 from caxton._engine.invocation import Invocation
-from caxton._engine.joined_jobs import JoinedJobs, name_of
+from caxton._engine.joined_jobs import JoinedJobs, first_unfinished, identity_of
 from caxton._engine.operations import start_remote
 from caxton._engine.places import Expiry
 from caxton._engine.scope import Operation
@@ -56,113 +57,151 @@ class _Series:
         return self._entries.get(self.next_key())
 
 
+class _Wait(NamedTuple):
+    members: list[Any]
+    # It is empty for an event or queue.
+    identity: tuple[str, ...]
+    # Waits with the same value count as one polling loop.
+    subject: object
+
+
 class HandlerTimeouts:
     _repeats = 0
     _has_skipped = False
     _current: _Series | None = None
 
-    def __init__(self, live: Invocation, prefix: str, records: dict[str, Any]) -> None:
-        """`records` has the contents of the handler's timer entries."""
+    def __init__(self, live: Invocation, prefix: str, contents: dict[str, Any]) -> None:
+        """`contents` has the values of the handler's timer entries."""
         self._live, self._prefix, self._queue = live, prefix, live.root.queue
-        self._records = {key: each for key, each in records.items() if "awaited" in each}
+        self._recorded = {key: each for key, each in contents.items() if "awaited" in each}
         entries = live.history.entries
-        running = ((entries[key], each["running"]) for key, each in self._records.items())
+        running = ((entries[key], each["running"]) for key, each in self._recorded.items())
         self.jobs = JoinedJobs(live, running)
 
     def expired(self, expiry: Expiry, timers: Timers) -> bool:
         """Returns whether the wait has got its result after all."""
-        name = name_of(expiry.members)
-        if extend(expiry.wait, lambda: self._holds(expiry, name, timers), min(expiry.seconds, 1)):
+        identity = identity_of(expiry.members)
+        wait = _Wait(expiry.members, identity, expiry.job or identity)
+        if extend(expiry.wait, lambda: self._holds(wait, timers), min(expiry.seconds, 1)):
             return True
         with self._live.lock:
-            is_recorded = self._is_recorded(expiry, name)
-            if not (is_recorded or self._is_worth_recording(expiry, name, timers)):
-                self._series().counts[expiry.job or name] += 1
+            is_recorded = self._is_recorded(wait)
+            if not (is_recorded or self._is_worth_recording(wait, timers)):
+                self._series().counts[wait.subject] += 1
                 return False
         # Nothing can hold back a job that is about to send a message.
         is_reacting = self._live.root.activity.has_other_active_thread
-        if not (name or is_recorded) and is_overtaken(expiry.wait, is_reacting):
+        if not (identity or is_recorded) and is_overtaken(expiry.wait, is_reacting):
             return True
-        if self.jobs.stop_for(expiry.members, expiry.wait):
-            return True
-        self._record(expiry, name, timers)
-        return False
+        with self.jobs.stopped(wait.members, expiry.wait) as is_in_time:
+            if not is_in_time:
+                self._record(wait, expiry.seconds, timers)
+        return is_in_time
 
     def is_awaited(self) -> bool:
         """Whether a wait once expired before the next outcome, and may do so again."""
-        entry, queue = self._series().next_entry(), self._queue
-        return bool(entry and not queue.has_begun(entry.key) and queue.may_begin(entry))
+        entry, is_timed = self._series().next_entry(), not self._live.root.activity.waits_untimed
+        if not entry or self._queue.has_begun(entry.key):
+            return False
+        return self._queue.may_catch_up(counts_lag=is_timed)
 
     def has_lost_one(self) -> bool:
         """Whether the code has got past a recorded timeout that has not expired again."""
         entries, turn = self._live.history.entries, self._queue.last_observed() + 1
-        due = (key for key in self._records if entries[key].origin.turn <= turn)
-        return self._has_skipped or not all(map(self._queue.has_begun, due))
 
-    def _holds(self, expiry: Expiry, name: str, timers: Timers) -> bool:
+        def is_past(key: str) -> bool:
+            # A wait can still follow in this turn as long as its late job has not ended.
+            may_follow = (late := self._recorded[key]["late"]) and late not in self.jobs.ended
+            return bool(entries[key].origin.turn + bool(may_follow) <= turn)
+
+        past = filter(is_past, self._recorded)
+        return self._has_skipped or not all(map(self._queue.has_begun, past))
+
+    def _holds(self, wait: _Wait, timers: Timers) -> bool:
         """Whether an earlier pass got this wait's result in time."""
         live, queue = self._live, self._queue
         with live.lock:
-            if self._is_recorded(expiry, name) or not timers.can_record():
+            self._skip_lost(wait)
+            if self._is_recorded(wait) or not timers.can_record():
                 return False
-            series, is_on_loop = self._series(), bool(asyncio._get_running_loop())
+            series, activity = self._series(), live.root.activity
             is_first = not series.keys and not series.next_entry()
-            if is_first and live.root.activity.is_reader() and live.divergence.holds_timeout():
+            if is_first and activity.is_reader() and live.divergence.holds_timeout():
                 return True
             # A wait without jobs may be a mere sleep.
-            has_jobs = name or (is_on_loop and live.root.activity.has_unfinished_threads())
-            if not has_jobs or not self._has_room(expiry, name, timers):
+            has_threads = asyncio._get_running_loop() and activity.has_unfinished_threads()
+            if not (wait.identity or has_threads) or not self._has_room(wait, timers):
                 return False
-            return bool(missing := queue.missing()) and queue.holds_deadline(missing)
+            if not (missing := queue.missing()):
+                return False
+            # If the handler's own operation comes before the jobs' outcomes, it did not get them.
+            is_next = not missing.origin.site and missing.origin.turn <= queue.last_observed() + 1
+            if is_next and not series.next_entry() and self.jobs.are_in_operations(wait.members):
+                return False
+            return queue.holds_deadline(missing)
 
-    def _is_recorded(self, expiry: Expiry, name: str) -> bool:
-        """Whether the next recorded timeout is that of this wait. Skips those that are past."""
-        series = self._series()
-        while (entry := series.next_entry()) and not self._queue.has_begun(entry.key):
-            awaited = self._records.get(entry.key, {}).get("awaited", name)
-            if awaited == name:
-                return True
-            if not self.jobs.is_in_operation(expiry.members):
-                break  # This wait may come first.
-            if awaited:
-                return True  # Such a timeout always recurs, so new code has renamed its jobs.
-            self._queue.skip(entry.key)
-            series.keys.append(entry.key)
+    def _awaited_next(self) -> list[str] | None:
+        """Returns the identity of the wait whose recorded timeout comes next, if there is one."""
+        key = self._series().next_key()
+        is_ahead = key in self._live.history.entries and not self._queue.has_begun(key)
+        return self._recorded.get(key, {}).get("awaited", []) if is_ahead else None
+
+    def _skip_lost(self, wait: _Wait) -> None:
+        """Skips timeouts of events and queues that hold up the jobs of a later wait."""
+        while wait.identity and self._awaited_next() == []:
+            if not self.jobs.are_in_operations(wait.members):
+                return
+            self._queue.skip(key := self._series().next_key())
+            self._series().keys.append(key)
             self._has_skipped = True
             self._live.scheduler.advance(self._live.root)
-        return False
 
-    def _has_room(self, expiry: Expiry, name: str, timers: Timers) -> bool:
+    def _is_recorded(self, wait: _Wait) -> bool:
+        if (awaited := self._awaited_next()) is None:
+            return False
+        if not (awaited and wait.identity):
+            return not (awaited or wait.identity)
+        # A wait that came before that timeout cannot need an outcome that came after it.
+        is_same = any(map(operator.eq, awaited, wait.identity))
+        return is_same or self.jobs.are_in_operations(wait.members)
+
+    def _has_room(self, wait: _Wait, timers: Timers) -> bool:
         series = self._series()
         is_full = self._repeats >= _REPEATS_MAX if series.keys else timers.is_full()
-        return not is_full and series.counts[expiry.job or name] < IN_A_ROW_MAX
+        return not is_full and series.counts[wait.subject] < IN_A_ROW_MAX
 
-    def _is_worth_recording(self, expiry: Expiry, name: str, timers: Timers) -> bool:
+    def _is_worth_recording(self, wait: _Wait, timers: Timers) -> bool:
         queue, series = self._queue, self._series()
-        is_contested = name or queue.open or self._live.root.activity.has_unfinished_threads()
+        has_rival = wait.identity or queue.open or self._live.root.activity.has_unfinished_threads()
         is_new = not (queue.missing() or series.next_entry() or queue.has_begun(series.next_key()))
-        return bool(is_contested) and is_new and self._has_room(expiry, name, timers)
+        return bool(has_rival) and is_new and self._has_room(wait, timers)
 
-    def _record(self, expiry: Expiry, name: str, timers: Timers) -> None:
+    def _record(self, wait: _Wait, seconds: float, timers: Timers) -> None:
         live = self._live
         with live.lock:
             # An outcome may have been delivered meanwhile.
-            is_recorded = self._is_recorded(expiry, name)
-            is_needed = is_recorded or self._is_worth_recording(expiry, name, timers)
-            if not is_needed or not timers.can_record():
+            is_recorded = self._is_recorded(wait)
+            if (
+                not (is_recorded or self._is_worth_recording(wait, timers))
+                or not timers.can_record()
+            ):
                 return
             series = self._series()
             key, is_repeat = series.next_key(), bool(series.keys)
             series.keys.append(key)
-            series.counts[expiry.job or name] += 1
+            series.counts[wait.subject] += 1
             self._repeats += is_repeat
             try:
                 operation = live.open(live.root, key, pb.ENTRY_KIND_VALUE)
             except HandlerExit:
                 return
-            operation.ready, operation.origin.lag_millis = True, int(1000 * expiry.seconds)
+            operation.ready, operation.origin.lag_millis = True, int(1000 * seconds)
             timers.add_join(operation, counts=not is_repeat)
-            record = {"awaited": name, "running": self.jobs.running(expiry.members)}
+            record = {
+                "awaited": wait.identity,
+                "running": self.jobs.outside_operations(wait.members),
+                "late": first_unfinished(wait.members),
+            }
             item = pb.RunItem(step={"value": True, "result": json.dumps(record).encode()})
             start_remote(live, operation, None if is_recorded else item)
             live.scheduler.advance(live.root)

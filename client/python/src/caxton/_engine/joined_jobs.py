@@ -4,22 +4,26 @@ The order of outcomes holds up a job only while it has an operation left. After 
 could be late in one pass and in time in the next.
 """
 
+import math
 import threading
 import time
+import weakref
 import zlib
 from collections import Counter, defaultdict
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import Future
+from contextlib import contextmanager
+from functools import partial
 from typing import Any
 
 from caxton._engine.blocked import ThreadWatch
 from caxton._engine.invocation import Invocation
-from caxton._engine.thread_waits import threads_of
+from caxton._engine.thread_waits import is_unfinished_future, threads_of
 from caxton._protocol import Message
 
-_POLL_SECONDS = 0.01
-# How long an expired wait may take to collect the jobs that have ended.
-_COLLECTING_SECONDS = 0.1
+_POLL_SECONDS, _ENDING_POLLS = 0.01, 100
+# The time that an expired wait gets to collect the jobs that have ended.
+_COLLECTING_SECONDS = 0.01
 _NAMES_MAX = 100
 
 
@@ -28,20 +32,22 @@ class JoinedJob:
 
     is_ending = False
 
-    def __init__(self, name: str, hold: Callable[["JoinedJob"], None]) -> None:
-        self.name, self._hold = name, hold
+    def __init__(self, name: str, number: int, jobs: "JoinedJobs") -> None:
+        # The future or thread may outlive the run.
+        self.name, self.number, self._jobs = name, number, weakref.ref(jobs)
 
     def end(self) -> None:
         """Call this on the job's thread, before its result is visible."""
-        self._hold(self)
-        # The future may outlive the run.
-        del self._hold
+        if jobs := self._jobs():
+            jobs.hold(self)
 
 
 class JoinedJobs:
     def __init__(self, live: Invocation, timeouts: Iterable[tuple[Message, list[str]]]) -> None:
         """Takes each recorded timeout with the jobs that were running."""
         self._live, self._queue, self._activity = live, live.root.queue, live.root.activity
+        self._started = 0
+        self.ended: set[int] = set()
         self._counts: Counter[str] = Counter()
         self._timeouts: dict[str, list[Message]] = defaultdict(list)
         for entry, names in timeouts:
@@ -49,44 +55,57 @@ class JoinedJobs:
                 self._timeouts[name].append(entry)
 
     def add(self, function: object, arguments: Iterable[object]) -> JoinedJob:
-        """A job's name does not change if new code starts other kinds of jobs."""
+        """New code that starts other jobs changes a job's number, and a rename its name."""
         texts = [each[:100] for each in arguments if isinstance(each, str)]
-        kind = _digest([getattr(function, "__name__", ""), *texts[:1]])
+        function = function.func if isinstance(function, partial) else function
+        kind = _digest([getattr(function, "__name__", type(function).__name__), *texts[:1]])
         self._counts[kind] += 1
-        return JoinedJob(f"{kind}-{self._counts[kind]}", self._hold)
+        self._started += 1
+        return JoinedJob(f"{kind}-{self._counts[kind]}", self._started, self)
 
-    def stop_for(self, members: list[Any], wait: Callable[[float], bool]) -> bool:
-        """Lets no job end until an expired wait returns. Returns whether it has ended in time."""
+    @contextmanager
+    def stopped(self, members: list[Any], wait: Callable[[float], bool]) -> Iterator[bool]:
+        """Lets no job end until an expired wait returns. Yields whether it has ended in time."""
         with self._live.lock:
-            self._activity.collects_until = until = time.monotonic() + _COLLECTING_SECONDS
-        ending = [each for each in members if (job := _job_of(each)) and job.is_ending]
-        while any(map(_is_unfinished, ending)) and time.monotonic() < until:
-            wait(_POLL_SECONDS / 10)
-        self._activity.collects_until = time.monotonic() + _COLLECTING_SECONDS
-        return wait(0)
+            self._activity.collects_until = math.inf
+        try:
+            ending = [each for each in members if (job := _job_of(each)) and job.is_ending]
+            for _ in range(_ENDING_POLLS):
+                if not (ending := [each for each in ending if not _has_reported(each)]):
+                    break
+                wait(_POLL_SECONDS / 10)
+            yield wait(0)
+        finally:
+            self._activity.collects_until = time.monotonic() + _COLLECTING_SECONDS
 
-    def running(self, members: list[Any]) -> list[str]:
-        """Names the unfinished ones that are outside of operations. Queued ones come last."""
+    def outside_operations(self, members: list[Any]) -> list[str]:
+        """Names the unfinished ones that no outcome holds up. Queued ones come last."""
         callers = self._callers()
-        free = [e for e in members if _is_unfinished(e) and not _is_among(e, callers)]
-        free.sort(key=lambda each: isinstance(each, Future) and not each.running())
+        unfinished = list(filter(_is_unfinished, members))
+        free = [e for e in unfinished if not _is_queued(e) and not _waits_for(e, callers)]
+        free += filter(_is_queued, unfinished)
         return [job.name for job in map(_job_of, free[:_NAMES_MAX]) if job]
 
-    def is_in_operation(self, members: list[Any]) -> bool:
-        callers = self._callers()
-        return any(thread.ident in callers for each in members for thread in threads_of(each))
+    def are_in_operations(self, members: list[Any]) -> bool:
+        """Whether only an outcome can let any of the unfinished ones end."""
+        callers, unfinished = self._callers(), list(filter(_is_unfinished, members))
+        return bool(unfinished) and all(_waits_for(each, callers) for each in unfinished)
+
+    def hold(self, job: JoinedJob) -> None:
+        was_held = False
+        while True:
+            with self._live.lock:
+                is_held = time.monotonic() < self._activity.collects_until or self._is_early(job)
+                # One more pause lets a waiting thread collect although it is short of CPU time.
+                if not (is_held or was_held):
+                    job.is_ending = True
+                    return self.ended.add(job.number)
+            was_held = is_held
+            ThreadWatch.stop()
+            time.sleep(_POLL_SECONDS)
 
     def _callers(self) -> set[int]:
         return {waiter.thread for waiter in self._live.root.waiters if not waiter.future}
-
-    def _hold(self, job: JoinedJob) -> None:
-        while True:
-            with self._live.lock:
-                if time.monotonic() >= self._activity.collects_until and not self._is_early(job):
-                    job.is_ending = True
-                    return
-            ThreadWatch.stop()
-            time.sleep(_POLL_SECONDS)
 
     def _is_early(self, job: JoinedJob) -> bool:
         queue, root = self._queue, self._live.root
@@ -96,29 +115,47 @@ class JoinedJobs:
         ahead = (each for each in timeouts if each.origin.turn > queue.last_observed())
         if all(queue.has_begun(each.key) for each in ahead):
             return False
-        return bool(missing := queue.missing()) and queue.may_begin(missing)
+        return queue.may_catch_up(counts_lag=not self._activity.waits_untimed)
 
 
-def name_of(members: list[Any]) -> str:
-    """Identifies a wait by its jobs. The name is empty if none of them has one."""
-    names = sorted(job.name for job in map(_job_of, members) if job)
-    return _digest(names) if names else ""
+def identity_of(members: list[Any]) -> tuple[str, ...]:
+    """Returns digests of the names and of the numbers of a wait's jobs, if it has any."""
+    if not (jobs := [job for job in map(_job_of, members) if job]):
+        return ()
+    return _digest(sorted(j.name for j in jobs)), _digest(sorted(j.number for j in jobs))
+
+
+def first_unfinished(members: list[Any]) -> int:
+    """Returns the number of that job, or 0."""
+    jobs = map(_job_of, filter(_is_unfinished, members))
+    return min((job.number for job in jobs if job), default=0)
 
 
 def _job_of(member: object) -> JoinedJob | None:
     return getattr(member, "_caxton_joined", None)
 
 
-def _is_unfinished(member: Any) -> bool:
-    return member.is_alive() if isinstance(member, threading.Thread) else not Future.done(member)
+def _is_unfinished(member: object) -> bool:
+    is_alive = isinstance(member, threading.Thread) and member.is_alive()
+    return is_alive or is_unfinished_future(member)
 
 
-def _is_among(member: Any, callers: set[int]) -> bool:
-    threads = (
-        [member] if isinstance(member, threading.Thread) else vars(member).get("_caxton_runner")
-    )
-    return any(each.ident in callers for each in list(threads or ()))
+def _is_queued(member: object) -> bool:
+    return isinstance(member, Future) and not getattr(member, "_caxton_runner", None)
 
 
-def _digest(texts: list[str]) -> str:
-    return f"{zlib.crc32(ascii(texts).encode()):x}"
+def _waits_for(member: object, callers: set[int]) -> bool:
+    return any(thread.ident in callers for thread in threads_of(member))
+
+
+def _has_reported(member: Any) -> bool:
+    """A finished future keeps its lock until it has told its waiters."""
+    if _is_unfinished(member) or isinstance(member, threading.Thread):
+        return not _is_unfinished(member)
+    if is_free := member._condition.acquire(blocking=False):
+        member._condition.release()
+    return bool(is_free)
+
+
+def _digest(values: list[Any]) -> str:
+    return f"{zlib.crc32(ascii(values).encode()):x}"

@@ -54,6 +54,7 @@ class Watcher(Threads, Protocol):
     in_call: bool
     closed: bool
     collects_until: float
+    waits_untimed: bool
 
     def is_reader(self) -> bool: ...
     def has_calling_thread(self) -> bool: ...

@@ -191,11 +191,11 @@ class DeliveryQueue(Generic[T]):
         waits = self._waited(missing) < _PATIENCE_SECONDS or time.monotonic() < self.deadline
         return waits or self._is_queued(missing)
 
-    def may_begin(self, entry: Message) -> bool:
-        """Whether to wait for a recorded operation although no outcome is being held for it."""
+    def may_catch_up(self, counts_lag: bool) -> bool:
+        """Whether to wait for the next recorded operation, which may follow a timeout."""
         if not (missing := self.missing()):
             return False
-        lag = 2 * max(entry.origin.lag_millis, missing.origin.lag_millis) / 1000
+        lag = 2 * missing.origin.lag_millis / 1000 if counts_lag else 0
         return self._waited(missing) < _PATIENCE_SECONDS + lag or self.holds_deadline(missing)
 
     def hold(self, ticket: T) -> None:

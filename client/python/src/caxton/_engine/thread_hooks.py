@@ -194,7 +194,9 @@ def watch_threads() -> None:
             # A library may start its background thread in only one pass.
             if not (activity.in_call or thread.daemon):
                 thread._caxton_place = fork_thread()
-            target, args = getattr(thread, "_target", None), getattr(thread, "_args", ())
+            # A subclass may use `_args` for something else.
+            target, args = getattr(thread, "_target", None) or thread, getattr(thread, "_args", ())
+            args = args if isinstance(args, tuple | list) else ()
             if not thread.ident and (joined := _joined_job(activity, target, args)):
                 _end_with(thread, joined)
             activity.started.append(thread)

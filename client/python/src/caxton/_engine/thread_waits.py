@@ -22,6 +22,7 @@ _JOINS = {
     ("concurrent.futures._base", "as_completed"): "fs",
 }
 _JOIN_FRAMES = 16
+_UNFINISHED = ("PENDING", "RUNNING")
 # Code holds the locks of these packages only briefly.
 _BRIEF_LOCKS = ("caxton", "concurrent", "logging", "queue", "threading")
 
@@ -71,8 +72,8 @@ def waits_for_all(thread: int) -> bool:
 
 
 def is_unfinished_future(member: object) -> bool:
-    # The engine replaces `done` on some futures, to record polls.
-    return isinstance(member, Future) and not Future.done(member)
+    """Unlike `done`, this takes no lock, whose holder may be waiting for one of the caller's."""
+    return isinstance(member, Future) and member._state in _UNFINISHED
 
 
 def threads_of(member: Any) -> list[threading.Thread]:
@@ -80,6 +81,20 @@ def threads_of(member: Any) -> list[threading.Thread]:
     if is_unfinished_future(member) and hasattr(member, "_caxton_runner"):
         return list(member._caxton_runner or member._caxton_pool_threads)
     return [member] if isinstance(member, threading.Thread) else []
+
+
+def without_duplicates(members: list[Any]) -> list[Any]:
+    """Finished jobs wait for nothing, and the queued ones of a pool for the same threads."""
+    try:
+        # This runs after every event of the run, so it avoids a call for each job.
+        found = {
+            id(each._caxton_runner or each._caxton_pool_threads): each
+            for each in members
+            if each._state in _UNFINISHED
+        }
+    except AttributeError:
+        return members
+    return list(found.values())
 
 
 def _join_frame(top: FrameType) -> FrameType | None:

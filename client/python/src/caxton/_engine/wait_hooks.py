@@ -43,14 +43,14 @@ def watch_waits() -> None:
     @wraps(plain_wait)
     def wait(condition: threading.Condition, timeout: float | None = None) -> bool:
         """Futures, events, queues and semaphores all wait here."""
-        loop = _begin_wait(timeout)
+        own = _begin_wait(timeout)
         try:
             if wait_in_order(condition, timeout):
                 return True
             return bool(timeout and wait_expired(condition, timeout, sys._getframe(1)))
         finally:
-            if loop:
-                loop_waits.pop(loop, None)
+            if own:
+                _end_wait(own)
 
     def wait_expired(condition: threading.Condition, timeout: float, frame: FrameType) -> bool:
         if not (activity := handlers_activity()):
@@ -76,7 +76,7 @@ def watch_waits() -> None:
             plain_join(thread, seconds)
             return not thread.is_alive()
 
-        loop = _begin_wait(timeout)
+        own = _begin_wait(timeout)
         try:
             if longer(timeout) or not timeout or not (activity := handlers_activity()):
                 return
@@ -85,21 +85,25 @@ def watch_waits() -> None:
                     expiry = Expiry(condition, max(timeout, 0), longer, thread, [thread])
                     _expired(activity, expiry, True)
         finally:
-            if loop:
-                loop_waits.pop(loop, None)
+            if own:
+                _end_wait(own)
 
     threading.Condition.wait = wait  # type: ignore[method-assign, assignment]
     threading.Thread.join = join  # type: ignore[method-assign, assignment]
 
 
-def _begin_wait(timeout: float | None) -> object:
-    """Returns the loop that the handler's code blocks, if any."""
-    if not (activity := current_activity.get()):
-        return None
-    activity.collects_until = 0
-    if loop := asyncio._get_running_loop():
-        loop_waits[loop] = time.monotonic(), timeout
-    return loop
+def _begin_wait(timeout: float | None) -> Watcher | None:
+    """Returns the activity if the caller is the code of a handler or step itself."""
+    if activity := current_activity.get():
+        activity.collects_until, activity.waits_untimed = 0, timeout is None
+        if loop := asyncio._get_running_loop():
+            loop_waits[loop] = time.monotonic(), timeout
+    return activity
+
+
+def _end_wait(activity: Watcher) -> None:
+    activity.waits_untimed = False
+    loop_waits.pop(asyncio._get_running_loop(), None)
 
 
 def handlers_activity() -> Watcher | None:
