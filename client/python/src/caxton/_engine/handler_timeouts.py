@@ -37,16 +37,11 @@ class _Series:
     """The expired waits between two other outcomes."""
 
     def __init__(self, history: History, prefix: str, position: int) -> None:
-        self._entries, self._position = history.entries, position
+        self._entries, self.position = history.entries, position
         self._stem = f"{prefix}{position}"
         self.keys: list[str] = []
         # How often the wait for each job has expired.
         self.counts: Counter[object] = Counter()
-
-    def continues_after(self, position: int) -> bool:
-        """Whether the outcome with this number is the one before the series, or one of its own."""
-        own = filter(None, map(self._entries.get, reversed(self.keys)))
-        return position == self._position or any(each.outcome == position for each in own)
 
     def next_key(self) -> str:
         stem = f"{self._stem}-{len(self.keys)}-thread" if self.keys else f"{self._stem}-thread"
@@ -196,6 +191,7 @@ class HandlerTimeouts:
             except HandlerExit:
                 return
             operation.ready, operation.origin.lag_millis = True, int(1000 * seconds)
+            operation.is_timeout = True
             timers.add_join(operation, counts=not is_repeat)
             record = {
                 "awaited": wait.identity,
@@ -209,7 +205,7 @@ class HandlerTimeouts:
             live.root.activity.watch_thread()
 
     def _series(self) -> _Series:
-        position = self._queue.last_observed()
-        if not (self._current and self._current.continues_after(position)):
+        position = self._queue.last_result
+        if not self._current or self._current.position != position:
             self._current = _Series(self._live.history, self._prefix, position)
         return self._current

@@ -39,6 +39,8 @@ class Ticket:
     admitted: Promise[None] | None = None
     # The recorded effect whose place it takes because something unrecorded went differently.
     displaces = ""
+    # It records an expired wait of the handler's own thread or loop.
+    is_timeout = False
     kind: int
 
     def __init__(self, key: str) -> None:
@@ -112,6 +114,8 @@ class DeliveryQueue(Generic[T]):
         # The waits that began beside inserted calls. They compete with those, but delay nothing.
         self._added: set[T] = set()
         self.position = 0
+        # The last outcome that any code has observed, apart from those with `is_timeout`.
+        self.last_result = 0
         # A wait that new code has added can take a signal beyond the position.
         self.last_signal = 0
         # The last outcome that a blocking caller has got ahead of its turn.
@@ -441,6 +445,7 @@ class DeliveryQueue(Generic[T]):
     def take_early(self, ticket: T) -> None:
         """It keeps its place, and is delivered again there."""
         self._early = max(self._early, ticket.number or 0)
+        self.last_result = max(self.last_result, self._early)
         if ticket.kind == pb.ENTRY_KIND_SIGNAL:
             self.last_signal = max(self.last_signal, self._early)
 
@@ -479,6 +484,8 @@ class DeliveryQueue(Generic[T]):
             if self.passed and ticket.number > self.position:
                 self.passed.arrived_in_time(ticket.key)
             self.position = max(self.position, ticket.number)
+            if not ticket.is_timeout:
+                self.last_result = max(self.last_result, ticket.number)
         if ticket.kind == pb.ENTRY_KIND_SIGNAL:
             self.last_signal = max(self.last_signal, ticket.number)
         if self.passed and not self._held and not self._inserted:
