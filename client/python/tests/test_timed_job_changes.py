@@ -17,6 +17,7 @@ from test_generated_joins import PLACES, run_twice
 from caxton import RunFailed
 from caxton._engine import divergence, order
 from caxton._engine.invocation import Invocation
+from caxton._engine.thread_timeouts import IN_A_ROW_MAX
 
 pytestmark = pytest.mark.long
 
@@ -95,6 +96,23 @@ def test_a_race_does_not_take_the_timeout_of_the_next_wait(app):
     assert payments(app, choose, []) == ["1-False"]
 
 
+@pytest.mark.parametrize("second", ["job", "event"])
+def test_a_poll_without_a_record_does_not_take_the_timeout_of_the_next_wait(app, second):
+    def choose(run, pool, _, has_paid):
+        has_answered = threading.Event()
+        search = pool.submit(run.step, "search", has_paid.wait)
+        ask = pool.submit(lambda: (run.step("ask", is_over.wait), has_answered.set()))
+        for _ in range(IN_A_ROW_MAX + 2):
+            ends(search, 0.05)
+        choice = ends(ask, 0.5) if second == "job" else has_answered.wait(0.5)
+        is_over.set()
+        ask.result()
+        return choice
+
+    is_over = threading.Event()
+    assert payments(app, choose, []) == [False]
+
+
 @pytest.mark.parametrize("is_before_job", [False, True])
 def test_new_code_may_add_an_effect_before_a_polling_loop(app, is_before_job):
     def choose(run, pool, is_new, _):
@@ -149,6 +167,26 @@ def test_the_arguments_of_threads_are_left_alone(app):
 
     run_twice(app, "handler", start_both)
     assert seen == ["a", "b"] * 2
+
+
+def test_a_tracer_may_unbind_the_run_method_of_a_thread(app):
+    """Sentry does this in a wrapper of `Thread.start`."""
+    seen = []
+
+    def start(run, _):
+        thread = threading.Thread(target=seen.append, args=["a"])
+        plain = thread._bootstrap
+
+        def bootstrap():
+            thread.run = partial(getattr(thread.run, "__func__", thread.run), thread)
+            plain()
+
+        thread._bootstrap = bootstrap
+        thread.start()
+        thread.join()
+
+    run_twice(app, "handler", start)
+    assert seen == ["a", "a"]
 
 
 def test_a_cancelled_future_does_not_keep_its_run_in_memory(app):

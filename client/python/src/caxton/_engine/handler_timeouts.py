@@ -88,7 +88,7 @@ class HandlerTimeouts:
         is_reacting = self._live.root.activity.has_other_active_thread
         if not (identity or is_recorded) and is_overtaken(expiry.wait, is_reacting):
             return True
-        with self.jobs.stopped(wait.members, expiry.wait) as is_in_time:
+        with self.jobs.last_look(wait.members, expiry.wait) as is_in_time:
             if not is_in_time:
                 self._record(wait, expiry.seconds, timers)
         return is_in_time
@@ -144,7 +144,7 @@ class HandlerTimeouts:
     def _skip_lost(self, wait: _Wait) -> None:
         """Skips timeouts of events and queues that hold up the jobs of a later wait."""
         while wait.identity and self._awaited_next() == []:
-            if not self.jobs.are_in_operations(wait.members):
+            if not self._needs_later_outcome(wait):
                 return
             self._queue.skip(key := self._series().next_key())
             self._series().keys.append(key)
@@ -158,7 +158,12 @@ class HandlerTimeouts:
             return not (awaited or wait.identity)
         # A wait that came before that timeout cannot need an outcome that came after it.
         is_same = any(map(operator.eq, awaited, wait.identity))
-        return is_same or self.jobs.are_in_operations(wait.members)
+        return is_same or self._needs_later_outcome(wait)
+
+    def _needs_later_outcome(self, wait: _Wait) -> bool:
+        """A poll beyond the limit does not count, because it expired without a record."""
+        had_room = self._series().counts[wait.subject] < IN_A_ROW_MAX
+        return had_room and self.jobs.are_in_operations(wait.members)
 
     def _has_room(self, wait: _Wait, timers: Timers) -> bool:
         series = self._series()

@@ -4,7 +4,6 @@ The order of outcomes holds up a job only while it has an operation left. After 
 could be late in one pass and in time in the next.
 """
 
-import math
 import threading
 import time
 import weakref
@@ -24,6 +23,8 @@ from caxton._protocol import Message
 _POLL_SECONDS, _ENDING_POLLS = 0.01, 100
 # The time that an expired wait gets to collect the jobs that have ended.
 _COLLECTING_SECONDS = 0.01
+# The waiting thread may need a lock that a held job has taken.
+_RECORDING_SECONDS_MAX = 3
 _NAMES_MAX = 100
 
 
@@ -64,10 +65,10 @@ class JoinedJobs:
         return JoinedJob(f"{kind}-{self._counts[kind]}", self._started, self)
 
     @contextmanager
-    def stopped(self, members: list[Any], wait: Callable[[float], bool]) -> Iterator[bool]:
+    def last_look(self, members: list[Any], wait: Callable[[float], bool]) -> Iterator[bool]:
         """Lets no job end until an expired wait returns. Yields whether it has ended in time."""
         with self._live.lock:
-            self._activity.collects_until = math.inf
+            self._activity.collects_until = time.monotonic() + _RECORDING_SECONDS_MAX
         try:
             ending = [each for each in members if (job := _job_of(each)) and job.is_ending]
             for _ in range(_ENDING_POLLS):

@@ -15,6 +15,7 @@ from contextvars import Context, ContextVar, copy_context
 from functools import cache, partial, wraps
 from itertools import islice
 from traceback import walk_stack
+from types import MethodType
 from typing import Any
 
 from caxton._engine.blocked import ThreadWatch
@@ -84,14 +85,15 @@ def _joined_job(activity: Watcher, function: object, args: Iterable[object]) -> 
 
 
 def _end_with(thread: Any, joined: Joined) -> None:
-    def run() -> None:
-        del thread.run
+    def run(_: object) -> None:
+        vars(thread).pop("run", None)
         try:
             plain()
         finally:
             joined.end()
 
-    plain, thread.run, thread._caxton_joined = thread.run, run, joined
+    # Tracing libraries expect a bound method.
+    plain, thread.run, thread._caxton_joined = thread.run, MethodType(run, thread), joined
 
 
 def leave_handler() -> None:
