@@ -3,10 +3,12 @@ package io.caxton.client.agent.effect;
 import com.google.common.cache.CacheBuilder;
 import io.caxton.client.agent.FinalFailure;
 import io.caxton.v1.RecordedEffect;
+import java.lang.System.Logger.Level;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
@@ -36,12 +38,19 @@ final class TimedJoins {
   /** Where the last sample found the thread in a timed join. */
   private List<StackTraceElement> place = List.of();
 
+  private final long begunMillis = Threads.millis();
   private Object blocker;
   private long deliveredMillis = -Threads.FOREVER;
   private int position;
 
   /** The position at which a join has expired since the thread's last operation, or -1. */
   private int expiredAt = -1;
+
+  /** The same with less certainty, because the thread has only gone on to another future. */
+  private int movedAt = -1;
+
+  /** The replay continues although a timeout may have expired in it. */
+  boolean isDoubtful;
 
   TimedJoins(Invocation live) {
     this.live = live;
@@ -98,15 +107,21 @@ final class TimedJoins {
   }
 
   private void moveTo(List<StackTraceElement> next) {
-    boolean ended = mayHaveExpired() && !place.equals(next);
-    if (ended && expiredAt < 0 && Threads.millis() - deliveredMillis > REACTION_MILLIS) {
-      expiredAt = position;
-    }
-    place = next;
-    blocker =
+    Object awaited =
         next.isEmpty()
             ? null
             : Optional.ofNullable(LockSupport.getBlocker(live.root.main)).orElse(blocker);
+    boolean hasLeft = !place.equals(next);
+    if (mayHaveExpired() && (hasLeft || !Objects.equals(awaited, blocker)) && isQuiet()) {
+      movedAt = movedAt < 0 ? position : movedAt;
+      expiredAt = hasLeft && expiredAt < 0 ? position : expiredAt;
+    }
+    place = next;
+    blocker = awaited;
+  }
+
+  private boolean isQuiet() {
+    return Threads.millis() - deliveredMillis > REACTION_MILLIS;
   }
 
   private boolean mayHaveExpired() {
@@ -124,7 +139,7 @@ final class TimedJoins {
 
   /** Whether the history must not record this expiry, because it contradicts a later entry. */
   boolean hasExpiredEarly() {
-    return expiredAt >= 0 && missed(expiredAt, "").isPresent();
+    return movedAt >= 0 && missed(movedAt, "").isPresent();
   }
 
   /** Returns what ends the attempt. The key is that of the thread's next operation, or empty. */
@@ -136,31 +151,63 @@ final class TimedJoins {
     boolean waited = acts ? !place.isEmpty() : mayHaveExpired();
     moveTo(List.of());
     int expired = expiredAt;
+    int moved = movedAt;
     expiredAt = -1;
+    movedAt = -1;
     Optional<RecordedEffect> recorded = live.history.find(key);
     boolean polls =
         !names.add(Keys.withoutDigits(key))
             && recorded.filter(each -> !each.getOrigin().getAfterThreads()).isPresent();
-    if (polls || (!waited && expired < 0)) {
+    if (polls) {
       return Optional.empty();
     }
     Optional<RecordedEffect> missed =
-        missed(position, key).filter(each -> recorded.isEmpty() || isHeldUp(each));
-    if (missed.isEmpty() && expired >= 0 && recorded.isEmpty()) {
-      missed =
-          missed(expired, key)
-              .filter(each -> live.history.find(ExpiredWaits.key(each.getKey())).isEmpty());
+        waited || expired >= 0
+            ? missed(position, key).filter(each -> recorded.isEmpty() || isHeldUp(each))
+            : Optional.empty();
+    if (missed.isEmpty() && recorded.isEmpty()) {
+      missed = missedWithoutRecord(expired, key);
     }
+    boolean isCertain = missed.isPresent() && expired >= 0;
+    // A new JVM can be too slow for a timeout just once, so a doubt is worth another replay.
     return missed
+        .or(() -> missedWithoutRecord(moved, key))
+        .or(() -> missedByFallback(key))
         .map(TimedJoins::describe)
-        .flatMap(
-            problem ->
-                live.nextReplay(problem)
-                    .or(
-                        () ->
-                            expired < 0
-                                ? Optional.empty()
-                                : Optional.of(new FinalFailure(problem))));
+        .flatMap(problem -> live.nextReplay(problem).or(() -> giveUp(problem, isCertain)));
+  }
+
+  private Optional<RuntimeException> giveUp(String problem, boolean isCertain) {
+    if (isCertain) {
+      return Optional.of(new FinalFailure(problem));
+    }
+    if (!isDoubtful) {
+      Invocation.LOG.log(
+          Level.WARNING,
+          "run " + live.history.runId + " may continue with other values: " + problem);
+    }
+    isDoubtful = true;
+    return Optional.empty();
+  }
+
+  private Optional<RecordedEffect> missedWithoutRecord(int expired, String key) {
+    return expired < 0
+        ? Optional.empty()
+        : missed(expired, key)
+            .filter(each -> live.history.find(ExpiredWaits.key(each.getKey())).isEmpty());
+  }
+
+  /** No thread waits for the timer of {@code completeOnTimeout}, so no sample shows it. */
+  private Optional<RecordedEffect> missedByFallback(String key) {
+    boolean isAhead =
+        live.history
+            .find(key)
+            .filter(each -> each.getOrigin().getTurn() > position + 1)
+            .isPresent();
+    boolean hasWaited = isQuiet() && Threads.millis() - begunMillis > REACTION_MILLIS;
+    return isAhead && hasWaited && TimerChoices.hasHiddenTimer()
+        ? missed(position, key).filter(this::isHeldUp)
+        : Optional.empty();
   }
 
   private boolean isHeldUp(RecordedEffect outcome) {

@@ -7,10 +7,11 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
-/** Tells an effect whose values a plain timeout has changed from one that captures a timestamp. */
+/** Tells values that a plain timeout has changed from those that contain a timestamp. */
 final class TimerChoices {
-  /** The wrong digest that each effect last had in this process. */
+  /** The wrong digest that each operation last had in this process. */
   private static final Map<String, Integer> DIGESTS =
       CacheBuilder.newBuilder().maximumSize(10_000).<String, Integer>build().asMap();
 
@@ -18,9 +19,15 @@ final class TimerChoices {
   private static final Map<String, Boolean> CHANGING =
       CacheBuilder.newBuilder().maximumSize(10_000).<String, Boolean>build().asMap();
 
+  /** A date or time of day, which can be the same in several replays. */
+  private static final Pattern CLOCK =
+      Pattern.compile("\\d{4}-\\d\\d-\\d\\d|\\d\\d?(:\\d\\d){1,2}(\\.\\d+)?");
+
   // No thread waits for these timers, so only the code shows them.
   private static final Mention FALLBACK = new Mention("completeOnTimeout");
   private static final Mention DEADLINE = new Mention("orTimeout");
+
+  private static final Mention TIMEOUT = new Mention("java/util/concurrent/TimeoutException");
 
   private static final class Mention extends ClassValue<Boolean> {
     private final String method;
@@ -57,17 +64,13 @@ final class TimerChoices {
     if (!effect.scope.isRoot() || live.history.lastThreadOutcome == 0) {
       return Optional.empty();
     }
-    int digest = effect.origin.getArgumentsDigest();
-    Integer before = DIGESTS.put(live.localId() + "/" + effect.key, digest);
-    if (before != null && before != digest) {
-      CHANGING.put(live.localId(), true);
-    }
+    boolean isConstant = isConstant(effect, effect.origin.getArgumentsDigest());
     // A value such as a rotated token may change, so a thread must have been left behind too.
     boolean timed =
         (effect.scope.queue().isOutOfTurn(effect)
                 || (effect.origin.getAfterThreads() && effect.scope.activity.isAnotherHeldUp()))
-            && (FALLBACK.isInCaller() || live.timedJoins.hasJoined() || DEADLINE.isInCaller());
-    return timed && !CHANGING.containsKey(live.localId())
+            && (live.timedJoins.hasJoined() || hasHiddenTimer());
+    return timed && isConstant
         ? Optional.of(
             new FinalFailure(
                 "a replay gave effect '"
@@ -76,5 +79,38 @@ final class TimerChoices {
                     + " run.any for that. If the code has changed, put the change behind"
                     + " run.version"))
         : Optional.empty();
+  }
+
+  /** Without permits, the recorded answer would apply to whatever the question says now. */
+  static Optional<FinalFailure> suspect(Operation question, String before, String text) {
+    Invocation live = question.scope.live;
+    boolean timed =
+        question.scope.isRoot()
+            && live.history.lastThreadOutcome > 0
+            && !CLOCK.matcher(before).replaceAll("").equals(CLOCK.matcher(text).replaceAll(""))
+            && (live.timedJoins.isDoubtful || hasHiddenTimer() || TIMEOUT.isInCaller());
+    return timed && isConstant(question, text.hashCode())
+        ? Optional.of(
+            new FinalFailure(
+                "a replay gave question '"
+                    + question.key
+                    + "' another text, which a plain timeout may have chosen. Add permits, so that"
+                    + " a resume asks again. If the code has changed, put the change behind"
+                    + " run.version"))
+        : Optional.empty();
+  }
+
+  static boolean hasHiddenTimer() {
+    return FALLBACK.isInCaller() || DEADLINE.isInCaller();
+  }
+
+  /** Notes a wrong digest, and returns whether the run's wrong values are the same in each pass. */
+  private static boolean isConstant(Operation operation, int digest) {
+    String run = operation.scope.live.localId();
+    Integer before = DIGESTS.put(run + "/" + operation.key, digest);
+    if (before != null && before != digest) {
+      CHANGING.put(run, true);
+    }
+    return !CHANGING.containsKey(run);
   }
 }

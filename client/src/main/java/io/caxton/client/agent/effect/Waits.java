@@ -43,6 +43,9 @@ public final class Waits {
             .find(operation.key)
             .filter(entry -> hasSameTerms(entry.getQuestion().getAsked(), action.getQuestion()))
             .isPresent();
+    if (exists && action.hasQuestion()) {
+      live.arguments.note(operation, action.getQuestion());
+    }
     RunItem slim = exists ? action : slim(operation.scope, action);
     synchronized (live.lock) {
       if (exists) {

@@ -1,0 +1,117 @@
+package io.caxton.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.caxton.client.durable.Ask;
+import io.caxton.client.durable.DurableRun;
+import io.caxton.client.durable.RunFailed;
+import io.caxton.client.durable.RunHandle;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Threads that start slowly in one pass, as in a new JVM, must not change an approved payment. */
+@Tag("long")
+class SlowStartTest extends WorkflowTestBase {
+  private static final long TIMEOUT_MILLIS = 1_500;
+  private static final Duration SLOW_START = Duration.ofMillis(2_200);
+
+  private final AtomicInteger passes = new AtomicInteger();
+
+  @ParameterizedTest
+  @ValueSource(strings = {"task", "future", "fallback"})
+  void shouldPayWhatWasApprovedAfterASlowReplay(String how) throws Exception {
+    RunHandle<String> handle =
+        start(
+            (run, input) -> {
+              String quotes = quotes(run, how, passes.incrementAndGet() == 2);
+              run.approve("approve", Ask.of("Pay?"));
+              return run.effect("pay", String.class, call -> note(quotes));
+            });
+    approve(handle);
+    assertThat(handle.result(PATIENCE)).isEqualTo("[ann, bob]");
+    assertThat(calls).containsExactly("[ann, bob]");
+  }
+
+  @Test
+  void shouldRejectAnotherQuestionAfterASlowFirstPass() throws Exception {
+    RunHandle<String> handle =
+        start(
+            (run, input) -> {
+              String quotes = quotes(run, "task", passes.incrementAndGet() == 1);
+              run.approve("approve", Ask.of("Pay " + quotes + "?"));
+              return run.effect("pay", String.class, call -> note(quotes));
+            });
+    approve(handle);
+    assertThatThrownBy(() -> handle.result(PATIENCE))
+        .isInstanceOf(RunFailed.class)
+        .hasMessageContainingAll("question 'approve' another text", "permits");
+    assertThat(calls).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"date", "counter"})
+  void shouldAcceptAQuestionThatShowsAClock(String clock) throws Exception {
+    RunHandle<String> handle =
+        start(
+            (run, input) -> {
+              int pass = passes.incrementAndGet();
+              String quotes = quotes(run, "task", false);
+              String now = clock.equals("date") ? "2027-01-0" + Math.min(pass, 2) : "" + pass;
+              run.approve("approve", Ask.of("Pay " + quotes + " as of " + now + "?"));
+              return run.effect("pay", String.class, call -> note(quotes));
+            });
+    approve(handle);
+    assertThat(handle.result(PATIENCE)).isEqualTo("[ann, bob]");
+  }
+
+  private void approve(RunHandle<String> handle) throws Exception {
+    var question = handle.awaitQuestion("approve", PATIENCE);
+    awaitSuspended(handle, "");
+    question.answer("yes");
+  }
+
+  private String quotes(DurableRun run, String how, boolean isSlow) throws Exception {
+    ExecutorService pool = closing(Executors.newVirtualThreadPerTaskExecutor());
+    List<Future<String>> jobs = new ArrayList<>();
+    for (String name : List.of("ann", "bob")) {
+      Supplier<String> quote =
+          () -> {
+            Uninterruptibles.sleepUninterruptibly(isSlow ? SLOW_START : Duration.ZERO);
+            return run.step("quote-" + name, String.class, () -> name);
+          };
+      jobs.add(
+          switch (how) {
+            case "task" -> pool.submit(quote::get);
+            case "future" -> CompletableFuture.supplyAsync(quote, pool);
+            default ->
+                CompletableFuture.supplyAsync(quote, pool)
+                    .completeOnTimeout("late", TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+          });
+    }
+    List<String> quotes = new ArrayList<>();
+    for (Future<String> job : jobs) {
+      try {
+        quotes.add(
+            how.equals("fallback") ? job.get() : job.get(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS));
+      } catch (TimeoutException late) {
+        quotes.add("late");
+      }
+    }
+    return quotes.toString();
+  }
+}
