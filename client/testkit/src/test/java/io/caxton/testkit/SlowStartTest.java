@@ -63,6 +63,36 @@ class SlowStartTest extends WorkflowTestBase {
     assertThat(calls).isEmpty();
   }
 
+  @Test
+  void shouldPayNothingIfEveryReplayIsTooSlow() throws Exception {
+    RunHandle<String> handle =
+        start(
+            (run, input) -> {
+              String quotes = quotes(run, "task", passes.incrementAndGet() > 1);
+              run.approve("approve", Ask.of("Pay?"));
+              return run.effect("pay", String.class, call -> note(quotes));
+            });
+    approve(handle);
+    assertThatThrownBy(() -> handle.result(PATIENCE.multipliedBy(2)))
+        .isInstanceOf(RunFailed.class)
+        .hasMessageContaining("a timeout expired in a replay before the recorded 'quote-");
+    assertThat(calls).isEmpty();
+  }
+
+  @Test
+  void shouldAcceptARewordedQuestionAfterThreadsThatStartedPromptly() throws Exception {
+    RunHandle<String> handle =
+        start(
+            (run, input) -> {
+              run.step("warm-up", () -> {});
+              String quotes = quotes(run, "task", false);
+              run.approve("approve", Ask.of(passes.incrementAndGet() > 1 ? "Please pay" : "Pay"));
+              return run.effect("pay", String.class, call -> note(quotes));
+            });
+    approve(handle);
+    assertThat(handle.result(PATIENCE)).isEqualTo("[ann, bob]");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"date", "counter"})
   void shouldAcceptAQuestionThatShowsAClock(String clock) throws Exception {
@@ -70,6 +100,7 @@ class SlowStartTest extends WorkflowTestBase {
         start(
             (run, input) -> {
               int pass = passes.incrementAndGet();
+              Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(400)); // A late start.
               String quotes = quotes(run, "task", false);
               String now = clock.equals("date") ? "2027-01-0" + Math.min(pass, 2) : "" + pass;
               run.approve("approve", Ask.of("Pay " + quotes + " as of " + now + "?"));

@@ -5,7 +5,6 @@ import com.google.common.collect.ListMultimap;
 import com.google.common.hash.Hashing;
 import io.caxton.client.agent.EffectCall;
 import io.caxton.client.agent.FinalFailure;
-import io.caxton.v1.NewQuestion;
 import io.caxton.v1.NewTask;
 import io.caxton.v1.RecordedEffect;
 import java.lang.System.Logger.Level;
@@ -66,16 +65,6 @@ final class ArgumentGuard {
         check(operation);
         live.root.queue().expected.passed.check(operation);
         live.substitutions.before(operation);
-      }
-    }
-  }
-
-  void note(Operation operation, NewQuestion asked) {
-    synchronized (live.lock) {
-      String before = live.history.entries.get(operation.key).getQuestion().getAsked().getText();
-      if (asked.getPermits().isEmpty()) {
-        TimerChoices.suspect(operation, before, asked.getText())
-            .ifPresent(failure -> live.root.queue().expected.passed.reject(live.root, failure));
       }
     }
   }

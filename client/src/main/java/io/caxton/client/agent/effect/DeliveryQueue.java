@@ -70,11 +70,13 @@ final class DeliveryQueue {
   /** The last signal that was taken. A wait that new code has added can be beyond the position. */
   int lastSignal;
 
-  private long sinceMillis = Threads.millis();
+  private long sinceMillis;
 
   DeliveryQueue(Scope scope) {
     history = scope.live.history;
     prefix = scope.prefix;
+    // The handler's queue is created at its first operation.
+    sinceMillis = scope.isRoot() ? scope.live.timedJoins.begunMillis : Threads.millis();
     activity = scope.activity;
     pace = new Pace(scope, scope.live.replays());
     expiredWaits = new ExpiredWaits(scope);

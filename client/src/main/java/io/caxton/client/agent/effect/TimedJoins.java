@@ -26,11 +26,16 @@ final class TimedJoins {
   /** A wait that ends so soon after an outcome has probably not expired. */
   private static final long REACTION_MILLIS = 100;
 
+  /** A thread that began its operation later than this may have missed a timeout unnoticed. */
+  private static final long PROMPT_MILLIS_MAX = 250;
+
   private static final Pattern JDK = Pattern.compile("(java|jdk)\\..*");
 
   /** The runs in which another thread was seen in a timed join. A fast replay may show none. */
   private static final Map<String, Boolean> NESTED =
       CacheBuilder.newBuilder().maximumSize(10_000).<String, Boolean>build().asMap();
+
+  final long begunMillis = Threads.millis();
 
   private final Invocation live;
   private final Set<String> names = new HashSet<>();
@@ -38,7 +43,6 @@ final class TimedJoins {
   /** Where the last sample found the thread in a timed join. */
   private List<StackTraceElement> place = List.of();
 
-  private final long begunMillis = Threads.millis();
   private Object blocker;
   private long deliveredMillis = -Threads.FOREVER;
   private int position;
@@ -50,7 +54,10 @@ final class TimedJoins {
   private int movedAt = -1;
 
   /** The replay continues although a timeout may have expired in it. */
-  boolean isDoubtful;
+  private boolean isDoubtful;
+
+  /** The handler's thread was in a timed join when a recorded outcome was delivered. */
+  private boolean hasTimedJoin;
 
   TimedJoins(Invocation live) {
     this.live = live;
@@ -129,7 +136,19 @@ final class TimedJoins {
         && !(blocker instanceof Future<?> future && future.isDone() && !future.isCancelled());
   }
 
+  /** Whether a timeout may have ended otherwise in this replay than in an earlier pass. */
+  boolean mayDiffer() {
+    return isDoubtful
+        || (hasTimedJoin && live.history.begunIn("").stream().anyMatch(TimedJoins::beganLate));
+  }
+
+  private static boolean beganLate(RecordedEffect entry) {
+    return entry.getOrigin().getSite() != 0 && entry.getOrigin().getLagMillis() > PROMPT_MILLIS_MAX;
+  }
+
   void delivered(int position) {
+    hasTimedJoin =
+        hasTimedJoin || (position <= live.history.lastThreadOutcome && !sample().isEmpty());
     if (!place.isEmpty()) {
       moveTo(sample());
     }
@@ -168,23 +187,23 @@ final class TimedJoins {
     if (missed.isEmpty() && recorded.isEmpty()) {
       missed = missedWithoutRecord(expired, key);
     }
-    boolean isCertain = missed.isPresent() && expired >= 0;
-    // A new JVM can be too slow for a timeout just once, so a doubt is worth another replay.
+    boolean isSuspected = missed.isEmpty();
+    // A new JVM can be too slow for a timeout just once, so a suspicion is worth another replay.
     return missed
         .or(() -> missedWithoutRecord(moved, key))
         .or(() -> missedByFallback(key))
-        .map(TimedJoins::describe)
-        .flatMap(problem -> live.nextReplay(problem).or(() -> giveUp(problem, isCertain)));
+        .flatMap(each -> reject(each, isSuspected ? !beganLate(each) : expired >= 0));
   }
 
-  private Optional<RuntimeException> giveUp(String problem, boolean isCertain) {
-    if (isCertain) {
-      return Optional.of(new FinalFailure(problem));
+  private Optional<RuntimeException> reject(RecordedEffect missed, boolean isCertain) {
+    String problem = describe(missed);
+    Optional<RuntimeException> again = live.nextReplay(problem);
+    if (again.isPresent() || isCertain) {
+      return again.or(() -> Optional.of(new FinalFailure(problem)));
     }
     if (!isDoubtful) {
       Invocation.LOG.log(
-          Level.WARNING,
-          "run " + live.history.runId + " may continue with other values: " + problem);
+          Level.WARNING, "run " + live.history.runId + " continues although " + problem);
     }
     isDoubtful = true;
     return Optional.empty();
@@ -238,7 +257,7 @@ final class TimedJoins {
   private static String describe(RecordedEffect missed) {
     return "a timeout expired in a replay before the recorded '"
         + missed.getKey()
-        + "'. Take a limiter's permit inside the step or effect, or resume the run when the limiter"
-        + " is free";
+        + "'. Move slow work and a limiter's permit into the step or effect, or resume the run"
+        + " when the limiter is free";
   }
 }

@@ -4,6 +4,7 @@ import com.google.common.cache.CacheBuilder;
 import io.caxton.client.agent.FinalFailure;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
@@ -26,8 +27,6 @@ final class TimerChoices {
   // No thread waits for these timers, so only the code shows them.
   private static final Mention FALLBACK = new Mention("completeOnTimeout");
   private static final Mention DEADLINE = new Mention("orTimeout");
-
-  private static final Mention TIMEOUT = new Mention("java/util/concurrent/TimeoutException");
 
   private static final class Mention extends ClassValue<Boolean> {
     private final String method;
@@ -64,13 +63,17 @@ final class TimerChoices {
     if (!effect.scope.isRoot() || live.history.lastThreadOutcome == 0) {
       return Optional.empty();
     }
-    boolean isConstant = isConstant(effect, effect.origin.getArgumentsDigest());
+    int digest = effect.origin.getArgumentsDigest();
+    Integer before = DIGESTS.put(live.localId() + "/" + effect.key, digest);
+    if (before != null && before != digest) {
+      CHANGING.put(live.localId(), true);
+    }
     // A value such as a rotated token may change, so a thread must have been left behind too.
     boolean timed =
         (effect.scope.queue().isOutOfTurn(effect)
                 || (effect.origin.getAfterThreads() && effect.scope.activity.isAnotherHeldUp()))
             && (live.timedJoins.hasJoined() || hasHiddenTimer());
-    return timed && isConstant
+    return timed && !CHANGING.containsKey(live.localId())
         ? Optional.of(
             new FinalFailure(
                 "a replay gave effect '"
@@ -82,35 +85,28 @@ final class TimerChoices {
   }
 
   /** Without permits, the recorded answer would apply to whatever the question says now. */
-  static Optional<FinalFailure> suspect(Operation question, String before, String text) {
+  static void checkText(Operation question, String recorded, String text) {
     Invocation live = question.scope.live;
-    boolean timed =
-        question.scope.isRoot()
-            && live.history.lastThreadOutcome > 0
-            && !CLOCK.matcher(before).replaceAll("").equals(CLOCK.matcher(text).replaceAll(""))
-            && (live.timedJoins.isDoubtful || hasHiddenTimer() || TIMEOUT.isInCaller());
-    return timed && isConstant(question, text.hashCode())
-        ? Optional.of(
-            new FinalFailure(
-                "a replay gave question '"
-                    + question.key
-                    + "' another text, which a plain timeout may have chosen. Add permits, so that"
-                    + " a resume asks again. If the code has changed, put the change behind"
-                    + " run.version"))
-        : Optional.empty();
+    if (text.equals(recorded)
+        || !live.timedJoins.mayDiffer()
+        || CLOCK.matcher(recorded).replaceAll("").equals(CLOCK.matcher(text).replaceAll(""))) {
+      return;
+    }
+    String problem =
+        "a replay gave question '"
+            + question.key
+            + "' another text, which a plain timeout may have chosen. Add permits, so that a"
+            + " resume asks again. If the code has changed, put the change behind run.version";
+    Integer before = DIGESTS.put(live.localId() + "/" + question.key, text.hashCode());
+    if (before == null) {
+      live.replayIfAllowed(question.scope, problem);
+      Invocation.LOG.log(Level.WARNING, "in run " + live.history.runId + ", " + problem);
+    } else if (before == text.hashCode()) {
+      live.root.queue().expected.passed.reject(question.scope, new FinalFailure(problem));
+    }
   }
 
   static boolean hasHiddenTimer() {
     return FALLBACK.isInCaller() || DEADLINE.isInCaller();
-  }
-
-  /** Notes a wrong digest, and returns whether the run's wrong values are the same in each pass. */
-  private static boolean isConstant(Operation operation, int digest) {
-    String run = operation.scope.live.localId();
-    Integer before = DIGESTS.put(run + "/" + operation.key, digest);
-    if (before != null && before != digest) {
-      CHANGING.put(run, true);
-    }
-    return !CHANGING.containsKey(run);
   }
 }

@@ -43,12 +43,10 @@ public final class Waits {
             .find(operation.key)
             .filter(entry -> hasSameTerms(entry.getQuestion().getAsked(), action.getQuestion()))
             .isPresent();
-    if (exists && action.hasQuestion()) {
-      live.arguments.note(operation, action.getQuestion());
-    }
     RunItem slim = exists ? action : slim(operation.scope, action);
     synchronized (live.lock) {
       if (exists) {
+        checkText(operation, action.getQuestion());
         settleIfRecorded(operation);
       } else {
         queue(operation, slim.toBuilder());
@@ -60,6 +58,13 @@ public final class Waits {
       }
     }
     return operation;
+  }
+
+  private void checkText(Operation operation, NewQuestion asked) {
+    if (operation.scope.isRoot() && asked.getPermits().isEmpty()) {
+      NewQuestion recorded = live.history.entries.get(operation.key).getQuestion().getAsked();
+      TimerChoices.checkText(operation, recorded.getText(), asked.getText());
+    }
   }
 
   /** The thread counts as active while it waits for the object store, which a replay does not. */
