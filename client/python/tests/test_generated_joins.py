@@ -40,7 +40,7 @@ def generate(draw, place):
         how = draw.choice(JOINS if place == "shared-loop" else JOINS + MESSAGES)
         count = draw.randint(1, 3) if how in ("wait", "as_completed") else 1
         jobs = draw.choices(JOBS, k=count)
-        waits.append(Wait(how, jobs, draw.choice([1, 1, 3]), is_paid=draw.random() < 0.3))
+        waits.append(Wait(how, jobs, draw.choice([1, 1, 3, 3, 10]), is_paid=draw.random() < 0.3))
     return waits
 
 

@@ -31,6 +31,12 @@ class Activity:
     collects_until = 0.0
     # The code is in a wait of `threading` that has no timeout.
     waits_untimed = False
+    # Its last wait had a timeout, and it has begun no operation since.
+    polls = False
+    # That timeout has expired.
+    has_expired = False
+    # Something unrecorded may have decided in which order the code saw the results of its jobs.
+    depends_on_timing = False
 
     def __init__(self, on_quiet: Callable[[], None]) -> None:
         # The callbacks of a step's code matter only once it has begun an operation.
@@ -46,6 +52,8 @@ class Activity:
         self.started: list[threading.Thread] = []
         # What the threads that read the results of others are waiting on.
         self.conditions: dict[int, ConditionWait] = {}
+        # The threads that run the handler's jobs, and whether each is reacting to an outcome.
+        self.job_threads: dict[int, bool] = {}
         self._on_quiet = on_quiet
         # The loops that have a probe queued, and whether a callback was queued behind it.
         self._probes: dict[Any, bool] = {}
@@ -74,6 +82,7 @@ class Activity:
     def unblock(self) -> None:
         """Notes that the calling thread has got its outcome."""
         self.enter()
+        self._note_reaction(True)
         if len(self._threads) > 1 or self._watches:
             self.watch_thread()
 
@@ -119,9 +128,14 @@ class Activity:
         """Notes that the calling thread is inside an operation."""
         self._threads.add(thread := threading.get_ident())
         ThreadWatch.stop()
+        self._note_reaction(False)
         self._blocked.add(thread)
         self._active_until.pop(thread, None)
         self._probes.pop(asyncio._get_running_loop(), None)
+
+    def _note_reaction(self, is_reacting: bool) -> None:
+        if (thread := threading.get_ident()) in self.job_threads:
+            self.job_threads[thread] = is_reacting
 
     def wake_thread(self, thread: int) -> None:
         self._active_until[thread] = math.inf

@@ -80,9 +80,10 @@ class Detours:
 
     def began(self, key: str) -> None:
         self._followed = len(self._joins)
-        is_own = self._joins and not is_started_by_handler()
-        if is_own and self._live.scheduler.operations[key].kind in ACTING_KINDS:
-            self._acted_on = self._followed
+        if (self._joins or self._scope.activity.polls) and not is_started_by_handler():
+            self._scope.activity.polls = False
+            if self._live.scheduler.operations[key].kind in ACTING_KINDS:
+                self._acted_on = self._followed
         shared, self._deferred = self._deferred, ()
         for record in shared + places.take_deferred():
             record()
@@ -255,6 +256,9 @@ class Detours:
     def thread_expired(self, expiry: Expiry) -> bool:
         """The same for the handler's own thread, which may poll for long."""
         return self._timeouts.expired(expiry, self)
+
+    def thread_waits(self, members: list[Any], is_timed: bool) -> None:
+        self._timeouts.waits(members, is_timed, self)
 
     def awaits_thread_timeout(self) -> bool:
         return not self._scope.owner and self._timeouts.is_awaited()

@@ -2,9 +2,10 @@
 
 import math
 import random
+import re
 from collections import deque
 
-from caxton._engine.markers import record_passed
+from caxton._engine.markers import record_passed, record_unordered
 from caxton._engine.passed_branches import lost_race, replaced
 from caxton._engine.scheduler import Scheduler
 from caxton._engine.scope import Operation, Scope, current_scope
@@ -18,6 +19,10 @@ from caxton.errors import FinalFailure, RetryAfter
 ACTING_KINDS = (pb.ENTRY_KIND_EFFECT, pb.ENTRY_KIND_CHILD)
 _REPLAYS_MAX = 3
 _ADVICE = "Take a limiter's permit inside the step or effect, and resume the run"
+# A value that says that the timing of jobs may have decided what a later question says.
+_TIMING = "caxton-timer-timing"
+# Dates, times of day and generated ids, which differ in every pass.
+_CLOCKS = re.compile(r"\d{4}-\d\d-\d\d|\d\d?(:\d\d){1,2}(\.\d+)?|[0-9a-f-]{32,}")
 # The runs whose replay was given up because a branch fell behind.
 _replayed_again: deque[str] = deque(maxlen=10_000)
 
@@ -29,7 +34,7 @@ class DivergenceGuard:
         self._substitutions = SubstitutionGuard(self._history)
         # A timeout of the handler's thread has been extended since its last operation.
         self.extended = False
-        self._reordered = False
+        self._reordered = self._is_marked = False
 
     def began_call(self, operation: Operation) -> None:
         if self._is_side_thread():
@@ -98,6 +103,26 @@ class DivergenceGuard:
             self._reject(
                 FinalFailure(f"a replay reached '{key}' without its recorded timeout. {_ADVICE}")
             )
+
+    def check_question(self, key: str, text: str) -> None:
+        """Without permits, the recorded answer would apply to whatever the question says now."""
+        with self._scheduler.lock:
+            entries = self._history.entries
+            self._is_marked |= _TIMING in entries
+            if not (self._is_marked or self._root.activity.depends_on_timing):
+                return
+            if key not in entries:
+                if not self._is_marked:
+                    record_unordered(self._scheduler.exchange, _TIMING)
+                self._is_marked = True
+            elif _CLOCKS.sub("", entries[key].question.asked.text) != _CLOCKS.sub("", text):
+                self._reject(
+                    FinalFailure(
+                        f"a replay gave question '{key}' another text, which the timing of a "
+                        "thread may have chosen. Add permits, so that a resume asks again. If the "
+                        "code has changed, put the change behind run.version"
+                    )
+                )
 
     def reject_timeout(self, key: str) -> None:
         self._reject(

@@ -1,13 +1,15 @@
 """Makes the timed waits of the handler's own thread or event loop end alike in every pass.
 
 An expired wait is recorded with the jobs that it waited for. A replay holds back the next outcome
-until that wait has expired again, and extends the waits that have no record.
+until that wait has expired again, and extends the waits that have no record. Only the first polls
+of a loop are recorded, so a further entry marks where such a loop gave up.
 """
 
 import asyncio
 import itertools
 import json
 import operator
+import time
 from collections import Counter
 from typing import Any, NamedTuple, Protocol
 
@@ -17,6 +19,7 @@ from caxton._engine.joined_jobs import JoinedJobs, first_unfinished, identity_of
 from caxton._engine.operations import start_remote
 from caxton._engine.places import Expiry
 from caxton._engine.scope import Operation
+from caxton._engine.thread_hooks import is_started_by_handler
 from caxton._engine.thread_timeouts import IN_A_ROW_MAX, extend, is_overtaken
 from caxton._protocol import Message, pb
 from caxton.errors import HandlerExit
@@ -64,6 +67,10 @@ class HandlerTimeouts:
     _repeats = 0
     _has_skipped = False
     _current: _Series | None = None
+    # When a poll first expired without a record, after which a replay has more polls left.
+    _unrecorded_since = 0.0
+    # The identity of the last wait if it has expired, and its record if a loop may end with it.
+    _last: tuple[tuple[str, ...], dict[str, Any]] | None = None
 
     def __init__(self, live: Invocation, prefix: str, contents: dict[str, Any]) -> None:
         """`contents` has the values of the handler's timer entries."""
@@ -77,16 +84,41 @@ class HandlerTimeouts:
         """Returns whether the wait has got its result after all."""
         identity = identity_of(expiry.members)
         wait = _Wait(expiry.members, identity, expiry.job or identity)
+        if self._ends_in_time(wait, expiry, timers):
+            return True
+        if not is_started_by_handler():
+            with self._live.lock:
+                self._last = identity, self._describe(wait) if self._unrecorded_since else {}
+                self._live.root.activity.has_expired = True
+        return False
+
+    def waits(self, members: list[Any], is_timed: bool, timers: Timers) -> None:
+        """Call this at the first wait after an expired one."""
+        with self._live.lock:
+            last, self._last = self._last, None
+            if not last or (is_timed and last[0] == identity_of(members)):
+                return
+            if self._gives_up_next():
+                self._open(None, 0, timers)
+            elif last[1] and self._is_new() and not timers.is_full():
+                seconds = time.monotonic() - self._unrecorded_since
+                self._open({**last[1], "gave_up": True}, seconds, timers)
+
+    def _ends_in_time(self, wait: _Wait, expiry: Expiry, timers: Timers) -> bool:
         if extend(expiry.wait, lambda: self._holds(wait, timers), min(expiry.seconds, 1)):
             return True
         with self._live.lock:
             is_recorded = self._is_recorded(wait)
             if not (is_recorded or self._is_worth_recording(wait, timers)):
+                is_beyond_limit = self._has_rival(wait) and not self._has_room(wait, timers)
+                if is_beyond_limit and not is_started_by_handler():
+                    self._unrecorded_since = self._unrecorded_since or time.monotonic()
+                    self._live.root.activity.depends_on_timing = True
                 self._series().counts[wait.subject] += 1
                 return False
         # Nothing can hold back a job that is about to send a message.
         is_reacting = self._live.root.activity.has_other_active_thread
-        if not (identity or is_recorded) and is_overtaken(expiry.wait, is_reacting):
+        if not (wait.identity or is_recorded) and is_overtaken(expiry.wait, is_reacting):
             return True
         with self.jobs.last_look(wait.members, expiry.wait) as is_in_time:
             if not is_in_time:
@@ -117,9 +149,14 @@ class HandlerTimeouts:
         live, queue = self._live, self._queue
         with live.lock:
             self._skip_lost(wait)
-            if self._is_recorded(wait) or not timers.can_record():
+            if self._gives_up_next() or not timers.can_record():
                 return False
             series, activity = self._series(), live.root.activity
+            if self._is_recorded(wait):
+                # Another of its jobs may need longer than before for its last part.
+                running = self._recorded[series.next_key()]["running"]
+                is_slower = len(self.jobs.outside_operations(wait.members)) > len(running)
+                return is_slower and queue.may_catch_up(counts_lag=False)
             is_first = not series.keys and not series.next_entry()
             if is_first and activity.is_reader() and live.divergence.holds_timeout():
                 return True
@@ -138,8 +175,12 @@ class HandlerTimeouts:
     def _awaited_next(self) -> list[str] | None:
         """Returns the identity of the wait whose recorded timeout comes next, if there is one."""
         key = self._series().next_key()
-        is_ahead = key in self._live.history.entries and not self._queue.has_begun(key)
-        return self._recorded.get(key, {}).get("awaited", []) if is_ahead else None
+        is_ahead = key in self._recorded and not self._queue.has_begun(key)
+        return self._recorded[key]["awaited"] if is_ahead and not self._gives_up_next() else None
+
+    def _gives_up_next(self) -> bool:
+        key = self._series().next_key()
+        return "gave_up" in self._recorded.get(key, ()) and not self._queue.has_begun(key)
 
     def _skip_lost(self, wait: _Wait) -> None:
         """Skips timeouts of events and queues that hold up the jobs of a later wait."""
@@ -170,42 +211,51 @@ class HandlerTimeouts:
         is_full = self._repeats >= _REPEATS_MAX if series.keys else timers.is_full()
         return not is_full and series.counts[wait.subject] < IN_A_ROW_MAX
 
-    def _is_worth_recording(self, wait: _Wait, timers: Timers) -> bool:
+    def _has_rival(self, wait: _Wait) -> bool:
+        has_threads = self._live.root.activity.has_unfinished_threads
+        return bool(wait.identity or self._queue.open or has_threads())
+
+    def _is_new(self) -> bool:
         queue, series = self._queue, self._series()
-        has_rival = wait.identity or queue.open or self._live.root.activity.has_unfinished_threads()
-        is_new = not (queue.missing() or series.next_entry() or queue.has_begun(series.next_key()))
-        return bool(has_rival) and is_new and self._has_room(wait, timers)
+        return not (queue.missing() or series.next_entry() or queue.has_begun(series.next_key()))
+
+    def _is_worth_recording(self, wait: _Wait, timers: Timers) -> bool:
+        return self._has_rival(wait) and self._is_new() and self._has_room(wait, timers)
 
     def _record(self, wait: _Wait, seconds: float, timers: Timers) -> None:
-        live = self._live
-        with live.lock:
+        with self._live.lock:
             # An outcome may have been delivered meanwhile.
             is_recorded = self._is_recorded(wait)
-            if (
-                not (is_recorded or self._is_worth_recording(wait, timers))
-                or not timers.can_record()
-            ):
-                return
-            series = self._series()
-            key, is_repeat = series.next_key(), bool(series.keys)
-            series.keys.append(key)
-            series.counts[wait.subject] += 1
-            self._repeats += is_repeat
-            try:
-                operation = live.open(live.root, key, pb.ENTRY_KIND_VALUE)
-            except HandlerExit:
-                return
-            operation.ready, operation.origin.lag_millis = True, int(1000 * seconds)
-            operation.is_timeout = True
-            timers.add_join(operation, counts=not is_repeat)
-            record = {
-                "awaited": wait.identity,
-                "running": self.jobs.outside_operations(wait.members),
-                "late": first_unfinished(wait.members),
-            }
-            item = pb.RunItem(step={"value": True, "result": json.dumps(record).encode()})
-            start_remote(live, operation, None if is_recorded else item)
-            live.scheduler.advance(live.root)
+            if is_recorded or self._is_worth_recording(wait, timers):
+                self._series().counts[wait.subject] += 1
+                self._open(None if is_recorded else self._describe(wait), seconds, timers)
+
+    def _describe(self, wait: _Wait) -> dict[str, Any]:
+        return {
+            "awaited": wait.identity,
+            "running": self.jobs.outside_operations(wait.members),
+            "late": first_unfinished(wait.members),
+        }
+
+    def _open(self, record: dict[str, Any] | None, seconds: float, timers: Timers) -> None:
+        """Begins the next entry of the series, which exists already if there is no record."""
+        live, series = self._live, self._series()
+        if not timers.can_record():
+            return
+        key = series.next_key()
+        is_repeat = bool(series.keys) and "gave_up" not in (record or self._recorded[key])
+        series.keys.append(key)
+        self._repeats += is_repeat
+        try:
+            operation = live.open(live.root, key, pb.ENTRY_KIND_VALUE)
+        except HandlerExit:
+            return
+        operation.ready, operation.is_timeout = True, True
+        operation.origin.lag_millis = min(int(1000 * seconds), 1 << 30)
+        timers.add_join(operation, counts=not is_repeat)
+        step = {"value": True, "result": json.dumps(record).encode()}
+        start_remote(live, operation, pb.RunItem(step=step) if record else None)
+        live.scheduler.advance(live.root)
         if live.root.activity.is_reader():
             live.root.activity.watch_thread()
 

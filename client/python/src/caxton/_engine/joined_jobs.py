@@ -37,9 +37,14 @@ class JoinedJob:
         # The future or thread may outlive the run.
         self.name, self.number, self._jobs = name, number, weakref.ref(jobs)
 
+    def begin(self) -> None:
+        if jobs := self._jobs():
+            jobs.threads[threading.get_ident()] = False
+
     def end(self) -> None:
         """Call this on the job's thread, before its result is visible."""
         if jobs := self._jobs():
+            jobs.threads.pop(threading.get_ident(), None)
             jobs.hold(self)
 
 
@@ -47,7 +52,7 @@ class JoinedJobs:
     def __init__(self, live: Invocation, timeouts: Iterable[tuple[Message, list[str]]]) -> None:
         """Takes each recorded timeout with the jobs that were running."""
         self._live, self._queue, self._activity = live, live.root.queue, live.root.activity
-        self._started = 0
+        self.threads, self._started = self._activity.job_threads, 0
         self.ended: set[int] = set()
         self._counts: Counter[str] = Counter()
         self._timeouts: dict[str, list[Message]] = defaultdict(list)

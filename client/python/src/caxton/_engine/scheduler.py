@@ -222,6 +222,9 @@ class Scheduler:
                 return operation
             if scope.ticks:
                 scope.ticks.record(position)
+            if (jobs := scope.activity.job_threads) and not operation.is_timeout:
+                # This outcome overtakes a job that has not finished with its own.
+                scope.activity.depends_on_timing |= any(list(jobs.values()))
             self._idle_since, operation.delivered = 0, True
             if self.operations.get(operation.key) is operation:
                 del self.operations[operation.key]

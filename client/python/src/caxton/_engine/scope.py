@@ -103,7 +103,8 @@ class Scope(KeySpace):
         if self.activity.has_timers():
             return math.inf
         futures: set[object] = {waiter.future for waiter in self.waiters}
-        return _LOCK_SECONDS_MAX if self.owner or self.activity.may_advance(futures) else 0
+        longest = math.inf if self.activity.polls and not self.owner else _LOCK_SECONDS_MAX
+        return longest if self.owner or self.activity.may_advance(futures) else 0
 
     def is_idle(self, writes_stalled: bool) -> bool:
         """Whether its code, and all code inside it, only waits for the cluster."""

@@ -87,6 +87,7 @@ def _joined_job(activity: Watcher, function: object, args: Iterable[object]) -> 
 def _end_with(thread: Any, joined: Joined) -> None:
     def run(_: object) -> None:
         vars(thread).pop("run", None)
+        joined.begin()
         try:
             plain()
         finally:
@@ -138,6 +139,8 @@ def watch_threads() -> None:
             place.set(own)
             runner.append(threading.current_thread())
             vars(runner[0])["_caxton_joiners"] = own_joiners
+            if joined:
+                joined.begin()
             try:
                 result = function(*args, **options)
                 if detours:

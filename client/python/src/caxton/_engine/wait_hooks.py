@@ -7,15 +7,25 @@ import threading
 import time
 from concurrent.futures import Future
 from functools import cache, wraps
+from itertools import islice
+from traceback import walk_stack
 from types import FrameType
 from typing import Any, cast
 
 from caxton._engine.loop_hooks import Watcher, current_activity
 from caxton._engine.node_deadlines import ends_in_time
 from caxton._engine.places import Expiry, current_branch, fork_thread, waiting_site
-from caxton._engine.thread_hooks import handler_context, has_branches, starter, submitter
+from caxton._engine.thread_hooks import (
+    handler_context,
+    has_branches,
+    is_started_by_handler,
+    starter,
+    submitter,
+)
 from caxton._engine.thread_waits import joined_in, loop_waits
 from caxton._engine.wake_order import ConditionWait
+
+_START_FRAMES = 3
 
 
 @cache
@@ -43,7 +53,7 @@ def watch_waits() -> None:
     @wraps(plain_wait)
     def wait(condition: threading.Condition, timeout: float | None = None) -> bool:
         """Futures, events, queues and semaphores all wait here."""
-        own = _begin_wait(timeout)
+        own = _begin_wait(timeout, None)
         try:
             if wait_in_order(condition, timeout):
                 return True
@@ -76,7 +86,7 @@ def watch_waits() -> None:
             plain_join(thread, seconds)
             return not thread.is_alive()
 
-        own = _begin_wait(timeout)
+        own = _begin_wait(timeout, thread)
         try:
             if longer(timeout) or not timeout or not (activity := handlers_activity()):
                 return
@@ -92,13 +102,26 @@ def watch_waits() -> None:
     threading.Thread.join = join  # type: ignore[method-assign, assignment]
 
 
-def _begin_wait(timeout: float | None) -> Watcher | None:
+def _begin_wait(timeout: float | None, thread: threading.Thread | None) -> Watcher | None:
     """Returns the activity if the caller is the code of a handler or step itself."""
-    if activity := current_activity.get():
-        activity.collects_until, activity.waits_untimed = 0, timeout is None
-        if loop := asyncio._get_running_loop():
-            loop_waits[loop] = time.monotonic(), timeout
+    if not (activity := current_activity.get()):
+        return None
+    # A pool makes these two kinds of waits only in some passes.
+    if timeout != 0 and not _is_starting_thread() and not is_started_by_handler():
+        if activity.has_expired and activity.detours:
+            activity.has_expired = False
+            members = [thread] if thread else joined_in(sys._getframe()) or []
+            activity.detours.thread_waits(members, timeout is not None)
+        activity.polls = timeout is not None
+    activity.collects_until, activity.waits_untimed = 0, timeout is None
+    if loop := asyncio._get_running_loop():
+        loop_waits[loop] = time.monotonic(), timeout
     return activity
+
+
+def _is_starting_thread() -> bool:
+    frames = islice(walk_stack(sys._getframe(2)), _START_FRAMES)
+    return any(f.f_code.co_name == "start" and f.f_globals is vars(threading) for f, _ in frames)
 
 
 def _end_wait(activity: Watcher) -> None:

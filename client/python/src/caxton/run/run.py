@@ -452,6 +452,8 @@ class Run(RunContext):
         live, operation = self._live, self._begin(key, kind, item)
         known = live.history.entries.get(operation.key)
         exists = known and same_terms(known.question.asked, item.question)
+        if kind == pb.ENTRY_KIND_QUESTION and not item.question.permits and (exists or not known):
+            live.divergence.check_question(operation.key, item.question.text)
         start_remote(live, operation, None if exists else item)
         return Pending(live, operation, read)
 

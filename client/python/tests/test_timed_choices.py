@@ -1,0 +1,124 @@
+"""A run pays what its approver saw, although the timing of its threads chose that value."""
+
+import threading
+import time
+from concurrent import futures
+from contextlib import suppress
+
+import pytest
+from test_generated_joins import PLACES, run_twice
+
+from caxton import RunFailed
+from caxton._engine import divergence, order, scope
+from caxton._engine.thread_timeouts import IN_A_ROW_MAX
+
+pytestmark = pytest.mark.long
+
+
+@pytest.fixture(autouse=True)
+def without_further_replays(monkeypatch):
+    monkeypatch.setattr(divergence, "_REPLAYS_MAX", 0)
+
+
+@pytest.mark.parametrize("place", PLACES[:2])
+@pytest.mark.parametrize("how", ["result", "wait", "event", "tail"])
+def test_a_loop_that_gave_up_after_many_polls_gives_up_again(app, place, how):
+    def collect(run, is_replay):
+        has_given_up, has_answered, ended = threading.Event(), threading.Event(), set()
+
+        def slow():
+            run.step("slow", bool if how == "tail" else has_given_up.wait)
+            is_replay or has_given_up.wait()
+            has_answered.set()
+
+        with futures.ThreadPoolExecutor() as pool:
+            left = {first := pool.submit(slow), pool.submit(run.step, "quick", time.sleep, 1.2)}
+            for _ in range(2 * IN_A_ROW_MAX + 4):
+                if how == "wait":
+                    done, left = futures.wait(left, 0.1)
+                    ended |= done
+                elif how == "event":
+                    has_answered.wait(0.1) and ended.add(first)
+                else:
+                    with suppress(futures.TimeoutError):
+                        ended.add(first.result(0.1) or first)
+            has_given_up.set()
+        run.step("next", bool)
+        return first in ended
+
+    assert run_twice(app, place, collect) == [False, False]
+
+
+def test_a_wait_gets_a_timely_job_whose_last_part_is_slower_in_the_replay(app):
+    def collect(run, is_replay):
+        has_expired = threading.Event()
+        with futures.ThreadPoolExecutor() as pool:
+            quick = pool.submit(lambda: (run.step("quick", bool), time.sleep(2 * is_replay)))
+            done = futures.wait([quick, pool.submit(run.step, "slow", has_expired.wait)], 1).done
+            has_expired.set()
+        run.step("next", bool)
+        return len(done)
+
+    assert run_twice(app, "handler", collect) == [1, 1]
+
+
+def test_a_replay_waits_longer_for_a_timeout_than_for_a_lock(app, monkeypatch):
+    monkeypatch.setattr(scope, "_LOCK_SECONDS_MAX", 0.2)
+    monkeypatch.setattr(order, "_PATIENCE_SECONDS", 0.2)
+
+    def collect(run, _):
+        has_expired = threading.Event()
+        with futures.ThreadPoolExecutor() as pool:
+            done = futures.wait([pool.submit(run.step, "slow", has_expired.wait)], 2).done
+            has_expired.set()
+        run.step("next", bool)
+        return len(done)
+
+    assert run_twice(app, "handler", collect) == [0, 0]
+
+
+def pay_winner(app, paid, tails, text):
+    """Each pass takes the seconds for which Ann's job works after its step from `tails`."""
+
+    @app.task(name="buy")
+    def buy(run):
+        tail, has_asked = tails.pop(0), threading.Event()
+
+        def quote(name):
+            run.step(name, has_asked.set if name == "ann" else wait_for_ann)
+            time.sleep(tail * (name == "ann"))
+            return name
+
+        def wait_for_ann():
+            has_asked.wait()
+            time.sleep(0.3)
+
+        with futures.ThreadPoolExecutor() as pool:
+            jobs = [pool.submit(quote, name) for name in ("ann", "bob")]
+            winner = next(futures.as_completed(jobs)).result()
+        if run.approve("approve", text(winner)):
+            run.effect("pay", lambda _: paid.append(winner))
+
+    with app.worker(cached_runs=0, grace=0):
+        question = (handle := buy.submit_sync()).question_sync(timeout=20)
+    with app.worker():
+        handle.answer_sync(question, True)
+        handle.result_sync(20)
+
+
+@pytest.mark.parametrize("tails", [(2, 0), (0, 2)])
+def test_a_question_about_another_winner_is_rejected(app, tails):
+    with pytest.raises(RunFailed, match="question 'approve' another text"):
+        pay_winner(app, paid := [], [*tails, tails[-1]], "Pay {}?".format)
+    assert paid == []
+
+
+@pytest.mark.parametrize("change", ["clock", "wording"])
+def test_a_question_may_change_otherwise(app, change):
+    tails, paid = [2 * (change == "clock")] * 3, []
+
+    def text(winner):
+        return f"Pay {winner} at 9:0{len(tails)}?" if change == "clock" else "?" * len(tails)
+
+    pay_winner(app, paid, tails, text)
+    assert paid == ["bob" if change == "clock" else "ann"]
