@@ -49,6 +49,40 @@ def test_a_loop_that_gave_up_after_many_polls_gives_up_again(app, place, how):
     assert run_twice(app, place, collect) == [False, False]
 
 
+def test_a_loop_whose_job_ends_between_two_polls_has_not_given_up(app):
+    def collect(run, is_replay):
+        may_end = threading.Event()
+        with futures.ThreadPoolExecutor() as pool:
+            job, has_result = pool.submit(may_end.wait), False
+            for number in range(30):
+                with suppress(futures.TimeoutError):
+                    has_result = job.result(0.001)
+                    break
+                if number == IN_A_ROW_MAX + 2:
+                    may_end.set()
+                time.sleep(0.1)
+        run.step("next", bool)
+        return has_result
+
+    assert run_twice(app, "handler", collect) == [True, True]
+
+
+def test_polling_two_jobs_in_turn_records_only_the_first_polls(app):
+    @app.task
+    def collect(run):
+        may_end = threading.Event()
+        with futures.ThreadPoolExecutor() as pool:
+            jobs = [pool.submit(run.step, key, may_end.wait) for key in "ab"]
+            for job in jobs * 50:
+                futures.wait([job], 0.01)
+            may_end.set()
+        run.step("next", bool)
+
+    with app.worker():
+        (handle := collect.submit_sync()).result_sync(20)
+    assert len(handle.history_sync()) < 4 * IN_A_ROW_MAX
+
+
 def test_a_wait_gets_a_timely_job_whose_last_part_is_slower_in_the_replay(app):
     def collect(run, is_replay):
         has_expired = threading.Event()

@@ -102,12 +102,17 @@ class Detours:
                 if not detour.claimed and asyncio._get_running_loop() is detour.loop:
                     self._claim(detour, key, fits)
         live, queue = self._live, self._scope.queue
+        if (entry := live.history.entries.get(key)) and self._is_handler() and self._contents:
+            self._timeouts.began(entry)
         if key not in live.history.entries and queue.missing() and not queue.reordered:
             acts = live.scheduler.operations[key].kind == pb.ENTRY_KIND_EFFECT
             queue.lost_timeout = acts and not self._scope.owner and self._timeouts.has_lost_one()
             queue.reordered = queue.lost_timeout or (
                 acts and any(map(self._was_bypassed, self._records))
             )
+
+    def _is_handler(self) -> bool:
+        return not self._scope.owner and not is_started_by_handler()
 
     def job_ends_after(self, name: str, outcome: float) -> None:
         """A job that waits for a retried operation ends later than its entry says."""

@@ -8,9 +8,11 @@ of a loop are recorded, so a further entry marks where such a loop gave up.
 import asyncio
 import itertools
 import json
+import math
 import operator
 import time
 from collections import Counter
+from collections.abc import Callable
 from typing import Any, NamedTuple, Protocol
 
 from caxton._engine.history import VOID, History
@@ -67,10 +69,8 @@ class HandlerTimeouts:
     _repeats = 0
     _has_skipped = False
     _current: _Series | None = None
-    # When a poll first expired without a record, after which a replay has more polls left.
-    _unrecorded_since = 0.0
-    # The identity of the last wait if it has expired, and its record if a loop may end with it.
-    _last: tuple[tuple[str, ...], dict[str, Any]] | None = None
+    # The last wait if it has expired, and its record if a loop with unrecorded polls may end there.
+    _last: tuple[_Wait, dict[str, Any] | None] | None = None
 
     def __init__(self, live: Invocation, prefix: str, contents: dict[str, Any]) -> None:
         """`contents` has the values of the handler's timer entries."""
@@ -79,6 +79,8 @@ class HandlerTimeouts:
         entries = live.history.entries
         running = ((entries[key], each["running"]) for key, each in self._recorded.items())
         self.jobs = JoinedJobs(live, running)
+        # When a poll for each job first had no record. None stands for all events and queues.
+        self._unrecorded: dict[object, float] = {}
 
     def expired(self, expiry: Expiry, timers: Timers) -> bool:
         """Returns whether the wait has got its result after all."""
@@ -88,7 +90,8 @@ class HandlerTimeouts:
             return True
         if not is_started_by_handler():
             with self._live.lock:
-                self._last = identity, self._describe(wait) if self._unrecorded_since else {}
+                is_shortened = not self._unrecorded.keys().isdisjoint(wait.members or [None])
+                self._last = wait, self._describe(wait) if is_shortened else None
                 self._live.root.activity.has_expired = True
         return False
 
@@ -96,13 +99,23 @@ class HandlerTimeouts:
         """Call this at the first wait after an expired one."""
         with self._live.lock:
             last, self._last = self._last, None
-            if not last or (is_timed and last[0] == identity_of(members)):
+            if not last or (is_timed and self._continues(last[0], members)):
                 return
+            wait, record = last
+            # A poll for a job that has ended succeeds without a wait.
+            has_succeeded = wait.identity and not first_unfinished(wait.members)
             if self._gives_up_next():
                 self._open(None, 0, timers)
-            elif last[1] and self._is_new() and not timers.is_full():
-                seconds = time.monotonic() - self._unrecorded_since
-                self._open({**last[1], "gave_up": True}, seconds, timers)
+            elif record and not has_succeeded and self._is_new() and not timers.is_full():
+                since = min(self._unrecorded.get(each, math.inf) for each in wait.members or [None])
+                self._open({**record, "gave_up": True}, time.monotonic() - since, timers)
+            self._unrecorded.pop(None, None)
+
+    def _continues(self, last: _Wait, members: list[Any]) -> bool:
+        """A loop may also poll several jobs in turn."""
+        identity, counts = identity_of(members), self._series().counts
+        polls = max(counts[each] for each in (identity, *members[:1]))
+        return last.identity == identity or (bool(identity) and polls >= IN_A_ROW_MAX)
 
     def _ends_in_time(self, wait: _Wait, expiry: Expiry, timers: Timers) -> bool:
         if extend(expiry.wait, lambda: self._holds(wait, timers), min(expiry.seconds, 1)):
@@ -112,7 +125,8 @@ class HandlerTimeouts:
             if not (is_recorded or self._is_worth_recording(wait, timers)):
                 is_beyond_limit = self._has_rival(wait) and not self._has_room(wait, timers)
                 if is_beyond_limit and not is_started_by_handler():
-                    self._unrecorded_since = self._unrecorded_since or time.monotonic()
+                    for each in wait.members or [None]:
+                        self._unrecorded.setdefault(each, time.monotonic())
                     self._live.root.activity.depends_on_timing = True
                 self._series().counts[wait.subject] += 1
                 return False
@@ -124,6 +138,11 @@ class HandlerTimeouts:
             if not is_in_time:
                 self._record(wait, expiry.seconds, timers)
         return is_in_time
+
+    def began(self, entry: Message) -> None:
+        """The handler has begun a recorded operation. A step gets its index only at its end."""
+        if entry.kind != pb.ENTRY_KIND_STEP:
+            self._skip_lost(lambda timeout: bool(timeout.index < entry.index))
 
     def is_awaited(self) -> bool:
         """Whether a wait once expired before the next outcome, and may do so again."""
@@ -148,7 +167,7 @@ class HandlerTimeouts:
         """Whether an earlier pass got this wait's result in time."""
         live, queue = self._live, self._queue
         with live.lock:
-            self._skip_lost(wait)
+            self._skip_lost(lambda _: bool(wait.identity) and self._needs_later_outcome(wait))
             if self._gives_up_next() or not timers.can_record():
                 return False
             series, activity = self._series(), live.root.activity
@@ -168,7 +187,7 @@ class HandlerTimeouts:
                 return False
             # If the handler's own operation comes before the jobs' outcomes, it did not get them.
             is_next = not missing.origin.site and missing.origin.turn <= queue.last_observed() + 1
-            if is_next and not series.next_entry() and self.jobs.are_in_operations(wait.members):
+            if is_next and not series.next_entry() and self.jobs.are_held_up(wait.members):
                 return False
             return queue.holds_deadline(missing)
 
@@ -182,12 +201,12 @@ class HandlerTimeouts:
         key = self._series().next_key()
         return "gave_up" in self._recorded.get(key, ()) and not self._queue.has_begun(key)
 
-    def _skip_lost(self, wait: _Wait) -> None:
-        """Skips timeouts of events and queues that hold up the jobs of a later wait."""
-        while wait.identity and self._awaited_next() == []:
-            if not self._needs_later_outcome(wait):
+    def _skip_lost(self, is_past: Callable[[Message], bool]) -> None:
+        """Skips the timeouts of events and queues whose messages have come in time."""
+        while (key := self._series().next_key()) in self._recorded:
+            if self._recorded[key]["awaited"] or not is_past(self._live.history.entries[key]):
                 return
-            self._queue.skip(key := self._series().next_key())
+            self._queue.skip(key)
             self._series().keys.append(key)
             self._has_skipped = True
             self._live.scheduler.advance(self._live.root)
@@ -204,7 +223,7 @@ class HandlerTimeouts:
     def _needs_later_outcome(self, wait: _Wait) -> bool:
         """A poll beyond the limit does not count, because it expired without a record."""
         had_room = self._series().counts[wait.subject] < IN_A_ROW_MAX
-        return had_room and self.jobs.are_in_operations(wait.members)
+        return had_room and self.jobs.are_held_up(wait.members)
 
     def _has_room(self, wait: _Wait, timers: Timers) -> bool:
         series = self._series()
@@ -243,7 +262,8 @@ class HandlerTimeouts:
         if not timers.can_record():
             return
         key = series.next_key()
-        is_repeat = bool(series.keys) and "gave_up" not in (record or self._recorded[key])
+        gives_up = "gave_up" in record if record else self._gives_up_next()
+        is_repeat = bool(series.keys) and not gives_up
         series.keys.append(key)
         self._repeats += is_repeat
         try:

@@ -32,6 +32,8 @@ class JoinedJob:
     """A job or thread that the handler's own code has started, and may wait for."""
 
     is_ending = False
+    # It waits for a recorded timeout.
+    is_early = False
 
     def __init__(self, name: str, number: int, jobs: "JoinedJobs") -> None:
         # The future or thread may outlive the run.
@@ -92,16 +94,17 @@ class JoinedJobs:
         free += filter(_is_queued, unfinished)
         return [job.name for job in map(_job_of, free[:_NAMES_MAX]) if job]
 
-    def are_in_operations(self, members: list[Any]) -> bool:
-        """Whether only an outcome can let any of the unfinished ones end."""
+    def are_held_up(self, members: list[Any]) -> bool:
+        """Whether only an outcome or a recorded timeout can let any of the unfinished ones end."""
         callers, unfinished = self._callers(), list(filter(_is_unfinished, members))
-        return bool(unfinished) and all(_waits_for(each, callers) for each in unfinished)
+        return bool(unfinished) and all(_waits_for(e, callers) or _is_early(e) for e in unfinished)
 
     def hold(self, job: JoinedJob) -> None:
         was_held = False
         while True:
             with self._live.lock:
-                is_held = time.monotonic() < self._activity.collects_until or self._is_early(job)
+                job.is_early = self._is_early(job)
+                is_held = job.is_early or time.monotonic() < self._activity.collects_until
                 # One more pause lets a waiting thread collect although it is short of CPU time.
                 if not (is_held or was_held):
                     job.is_ending = True
@@ -144,6 +147,10 @@ def _job_of(member: object) -> JoinedJob | None:
 def _is_unfinished(member: object) -> bool:
     is_alive = isinstance(member, threading.Thread) and member.is_alive()
     return is_alive or is_unfinished_future(member)
+
+
+def _is_early(member: object) -> bool:
+    return bool((job := _job_of(member)) and job.is_early)
 
 
 def _is_queued(member: object) -> bool:

@@ -452,7 +452,10 @@ class Run(RunContext):
         live, operation = self._live, self._begin(key, kind, item)
         known = live.history.entries.get(operation.key)
         exists = known and same_terms(known.question.asked, item.question)
-        if kind == pb.ENTRY_KIND_QUESTION and not item.question.permits and (exists or not known):
+        # The code of a step does I/O, so its next try may rightly ask with another text.
+        is_own_question = kind == pb.ENTRY_KIND_QUESTION and not operation.scope.owner
+        has_permits = item.question.permits or (known and known.question.asked.permits)
+        if is_own_question and not has_permits:
             live.divergence.check_question(operation.key, item.question.text)
         start_remote(live, operation, None if exists else item)
         return Pending(live, operation, read)

@@ -45,8 +45,8 @@ public final class Waits {
             .isPresent();
     RunItem slim = exists ? action : slim(operation.scope, action);
     synchronized (live.lock) {
+      checkText(operation, action.getQuestion());
       if (exists) {
-        checkText(operation, action.getQuestion());
         settleIfRecorded(operation);
       } else {
         queue(operation, slim.toBuilder());
@@ -62,8 +62,12 @@ public final class Waits {
 
   private void checkText(Operation operation, NewQuestion asked) {
     if (operation.scope.isRoot() && asked.getPermits().isEmpty()) {
-      NewQuestion recorded = live.history.entries.get(operation.key).getQuestion().getAsked();
-      TimerChoices.checkText(operation, recorded.getText(), asked.getText());
+      live.history
+          .find(operation.key)
+          .map(entry -> entry.getQuestion().getAsked())
+          .filter(recorded -> recorded.getPermits().isEmpty())
+          .ifPresent(
+              recorded -> TimerChoices.checkText(operation, recorded.getText(), asked.getText()));
     }
   }
 
