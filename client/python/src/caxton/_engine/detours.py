@@ -260,7 +260,8 @@ class Detours:
 
     def thread_expired(self, expiry: Expiry) -> bool:
         """The same for the handler's own thread, which may poll for long."""
-        return self._timeouts.expired(expiry, self)
+        # A framework's node has already noted the timeout, so the wait must not succeed now.
+        return self.can_record() and self._timeouts.expired(expiry, self)
 
     def thread_waits(self, members: list[Any], is_timed: bool) -> None:
         self._timeouts.waits(members, is_timed, self)
