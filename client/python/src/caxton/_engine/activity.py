@@ -41,7 +41,7 @@ class Activity:
     def __init__(self, on_quiet: Callable[[], None]) -> None:
         # The callbacks of a step's code matter only once it has begun an operation.
         self.watched = False
-        self.task_count = 0
+        self.task_count = self.job_count = 0
         self.first_thread = 0
         self.detours: Recorder | None = None
         self.in_call = False

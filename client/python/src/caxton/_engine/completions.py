@@ -1,13 +1,14 @@
-"""Makes `concurrent.futures.as_completed` time out after the same result in every pass.
+"""Makes `concurrent.futures.wait` and `as_completed` report alike in every pass.
 
-Its time can run out in the body of the caller's loop, which a replay passes quickly. No wait sees
-that timeout, so the number of remaining jobs is recorded instead.
+The time of `as_completed` can run out in the body of the caller's loop, which a replay passes
+quickly. No wait sees that timeout, so the number of remaining jobs is recorded instead.
 """
 
 import itertools
 import sys
 import time
 import zlib
+from collections import deque
 from collections.abc import Callable, Iterator
 from concurrent.futures import _base
 from functools import cache
@@ -15,7 +16,10 @@ from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
 
 from caxton._engine import places
+from caxton._engine.function_hooks import wrap_in_place
 from caxton._engine.history import VOID
+from caxton._engine.job_order import RankedSet, by_end, by_start, note_look
+from caxton._engine.loop_hooks import Race
 from caxton._engine.markers import record_unordered
 from caxton._engine.thread_hooks import is_started_by_handler, node_branch
 from caxton._engine.wait_hooks import handlers_activity
@@ -32,19 +36,74 @@ def watch_completions(calling_invocation: Callable[[], "Invocation | None"]) -> 
     plain = vars(_base)["_yield_finished_futures"]
 
     def yield_finished(finished: list[Any], waiter: Any, ref_collect: Any) -> Any:
-        batch = plain(finished, waiter, ref_collect)
         if not hasattr(waiter, "_caxton_deadline"):
-            waiter._caxton_deadline = None
+            waiter._caxton_deadline = waiter._caxton_order = None
             if handlers_activity() and (live := calling_invocation()):
+                # These had ended before the call. The last one is yielded first.
+                finished.sort(key=by_end, reverse=True)
                 names = sys._getframe(1).f_locals
+                if race := _race(names["fs"]):
+                    waiter._caxton_order = _Order(race)
                 if "end_time" in names and not live.journal.older_cluster:
                     waiter._caxton_deadline = _Deadline(live, names["end_time"], names["fs"])
-        deadline = waiter._caxton_deadline
+        batch, deadline = plain(finished, waiter, ref_collect), waiter._caxton_deadline
+        if order := waiter._caxton_order:
+            batch = map(order.next, batch)
         return deadline.limit(batch) if deadline and finished else batch
 
     vars(_base).update(
         _yield_finished_futures=yield_finished, time=SimpleNamespace(monotonic=_clock)
     )
+    wrap_in_place(_base.wait, _wait)
+
+
+def _race(members: Any) -> Race | None:
+    detours = (activity := handlers_activity()) and activity.detours
+    return detours.race(members) if detours else None
+
+
+def _wait(
+    plain: Any, fs: Any, timeout: float | None = None, return_when: str = _base.ALL_COMPLETED
+) -> Any:
+    result = plain(fs, timeout, return_when)
+    if not handlers_activity():
+        return result
+    members = sorted(result.done | result.not_done, key=by_start)
+    is_race = return_when != _base.ALL_COMPLETED
+    done = sorted(result.done, key=by_end if is_race else by_start)
+    if is_race and done and (race := _race(members)):
+        chosen = race(done)
+        # A job that had failed may have succeeded in a retry.
+        is_valid = return_when == _base.FIRST_COMPLETED or any(e._exception for e in chosen)
+        done = chosen if is_valid else [*chosen, *done]
+    winners = RankedSet(dict.fromkeys(done))
+    for each in done:
+        note_look(each)
+    return result._make((winners, RankedSet(each for each in members if each not in winners)))
+
+
+class _Order:
+    """For each job that ends, returns the one whose turn it is."""
+
+    def __init__(self, race: Race) -> None:
+        self._race = race
+        self._due = deque[Any]()
+        # Those that have ended before their turn, and those whose turn came first.
+        self._waiting: dict[Any, None] = {}
+        self._early: set[Any] = set()
+
+    def next(self, ended: Any) -> Any:
+        if ended in self._early:
+            self._early.remove(ended)
+        else:
+            self._waiting[ended] = None
+        if not self._due:
+            self._due += self._race([next(iter(self._waiting))])
+            self._early.update(each for each in self._due if each not in self._waiting)
+            for each in self._due:
+                self._waiting.pop(each, None)
+        note_look(self._due[0])
+        return self._due.popleft()
 
 
 def _clock() -> float:

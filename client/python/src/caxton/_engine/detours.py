@@ -14,7 +14,9 @@ from caxton._engine.divergence import ACTING_KINDS
 from caxton._engine.handler_timeouts import HandlerTimeouts
 from caxton._engine.history import VOID
 from caxton._engine.invocation import Invocation
+from caxton._engine.job_races import JobRaces
 from caxton._engine.joined_jobs import JoinedJob
+from caxton._engine.loop_hooks import Race
 from caxton._engine.markers import record_unordered
 from caxton._engine.operations import start_local
 from caxton._engine.pauses import admit
@@ -55,6 +57,7 @@ class Detours:
     # The same for an effect or child, which a retry must not replace with another.
     _acted_on = 0
     _polls: Polls | None = None
+    _races: JobRaces | None = None
     # The deferred records of threads that may have passed their observations on.
     _deferred: tuple[Callable[[], None], ...] = ()
     # The turn that the last timer began, and how many timers in a row led to it.
@@ -79,6 +82,8 @@ class Detours:
             self._replayed[detour.name] = detour
 
     def began(self, key: str) -> None:
+        if self._scope.activity.has_expired and self._is_handler():
+            self.thread_waits([], is_timed=False)
         self._followed = len(self._joins)
         if (self._joins or self._scope.activity.polls) and not is_started_by_handler():
             self._scope.activity.polls = False
@@ -89,6 +94,10 @@ class Detours:
             record()
         if self._polls:
             self._polls.record()
+        if self._races and not is_started_by_handler():
+            self._races.record()
+        if self._scope.activity.job_threads:
+            self._timeouts.jobs.began(key)
         if has_branches.get() and self._scope.queue.is_replay:
             self._branch_continued(key)
         around = places.reach(key)
@@ -264,6 +273,7 @@ class Detours:
         return self.can_record() and self._timeouts.expired(expiry, self)
 
     def thread_waits(self, members: list[Any], is_timed: bool) -> None:
+        self._scope.activity.has_expired = False
         self._timeouts.waits(members, is_timed, self)
 
     def awaits_thread_timeout(self) -> bool:
@@ -271,7 +281,18 @@ class Detours:
 
     def add_job(self, function: object, arguments: Iterable[object]) -> JoinedJob | None:
         with self._live.lock:
-            return self._timeouts.jobs.add(function, arguments) if self.can_record() else None
+            if not self.can_record():
+                return None
+            if self._races:
+                self._races.record()
+            return self._timeouts.jobs.add(function, arguments)
+
+    def race(self, members: Iterable[futures.Future[Any]]) -> Race | None:
+        if not (self._is_handler() and self.can_record()):
+            return None
+        with self._live.lock:
+            self._races = self._races or JobRaces(self._live, self._timeouts.jobs)
+            return self._races.among(members)
 
     def add_join(self, operation: Operation, counts: bool) -> None:
         self._recorded += counts

@@ -107,15 +107,15 @@ class DivergenceGuard:
     def check_question(self, key: str, text: str) -> None:
         """Without permits, the recorded answer would apply to whatever the question says now."""
         with self._scheduler.lock:
-            entries = self._history.entries
-            self._is_marked |= _TIMING in entries
-            if not (self._is_marked or self._root.activity.depends_on_timing):
-                return
-            if key not in entries:
-                if not self._is_marked:
+            entry, marker = map(self._history.entries.get, (key, _TIMING))
+            depends = self._root.activity.depends_on_timing
+            if not entry:
+                if depends and not (marker or self._is_marked):
                     record_unordered(self._scheduler.exchange, _TIMING)
-                self._is_marked = True
-            elif _CLOCKS.sub("", entries[key].question.asked.text) != _CLOCKS.sub("", text):
+                    self._is_marked = True
+            elif (depends or (marker and marker.index < entry.index)) and (
+                _CLOCKS.sub("", entry.question.asked.text) != _CLOCKS.sub("", text)
+            ):
                 self._reject(
                     FinalFailure(
                         f"a replay gave question '{key}' another text, which the timing of a "

@@ -13,17 +13,26 @@ import operator
 import time
 from collections import Counter
 from collections.abc import Callable
+from threading import Thread
 from typing import Any, NamedTuple, Protocol
 
 from caxton._engine.history import VOID, History
 from caxton._engine.invocation import Invocation
-from caxton._engine.joined_jobs import JoinedJobs, first_unfinished, identity_of
+from caxton._engine.job_order import was_seen_done
+from caxton._engine.joined_jobs import (
+    JoinedJobs,
+    first_unfinished,
+    identity_of,
+    is_unfinished,
+    names_of,
+)
 from caxton._engine.operations import start_remote
 from caxton._engine.places import Expiry
 from caxton._engine.scope import Operation
 from caxton._engine.thread_hooks import is_started_by_handler
 from caxton._engine.thread_timeouts import IN_A_ROW_MAX, extend, is_overtaken
 from caxton._protocol import Message, pb
+from caxton._runtime import is_blocking
 from caxton.errors import HandlerExit
 
 # Timeouts that follow another one have their own limit, because polling soon reaches it.
@@ -69,8 +78,8 @@ class HandlerTimeouts:
     _repeats = 0
     _has_skipped = False
     _current: _Series | None = None
-    # The last wait if it has expired, and its record if a loop with unrecorded polls may end there.
-    _last: tuple[_Wait, dict[str, Any] | None] | None = None
+    # The last wait if it has expired, and the members that were unfinished then.
+    _last: tuple[_Wait, list[Any]] | None = None
 
     def __init__(self, live: Invocation, prefix: str, contents: dict[str, Any]) -> None:
         """`contents` has the values of the handler's timer entries."""
@@ -81,6 +90,7 @@ class HandlerTimeouts:
         self.jobs = JoinedJobs(live, running)
         # When a poll for each job first had no record. None stands for all events and queues.
         self._unrecorded: dict[object, float] = {}
+        self._polls: Counter[object] = Counter()
 
     def expired(self, expiry: Expiry, timers: Timers) -> bool:
         """Returns whether the wait has got its result after all."""
@@ -90,32 +100,38 @@ class HandlerTimeouts:
             return True
         if not is_started_by_handler():
             with self._live.lock:
-                is_shortened = not self._unrecorded.keys().isdisjoint(wait.members or [None])
-                self._last = wait, self._describe(wait) if is_shortened else None
+                self._polls[identity] += 1
+                self._last = wait, list(filter(is_unfinished, wait.members))
                 self._live.root.activity.has_expired = True
         return False
 
     def waits(self, members: list[Any], is_timed: bool, timers: Timers) -> None:
-        """Call this at the first wait after an expired one."""
+        """Call this at the first wait or operation after an expired wait."""
         with self._live.lock:
             last, self._last = self._last, None
             if not last or (is_timed and self._continues(last[0], members)):
                 return
-            wait, record = last
-            # A poll for a job that has ended succeeds without a wait.
-            has_succeeded = wait.identity and not first_unfinished(wait.members)
+            wait, late = last
+            since = min(self._unrecorded.get(each, math.inf) for each in wait.members or [None])
             if self._gives_up_next():
                 self._open(None, 0, timers)
-            elif record and not has_succeeded and self._is_new() and not timers.is_full():
-                since = min(self._unrecorded.get(each, math.inf) for each in wait.members or [None])
-                self._open({**record, "gave_up": True}, time.monotonic() - since, timers)
+            # A poll for a job that has ended succeeds without a wait.
+            elif since < math.inf and not any(map(was_seen_done, late)):
+                self._gave_up(wait, late, time.monotonic() - since, timers)
             self._unrecorded.pop(None, None)
+
+    def _gave_up(self, wait: _Wait, late: list[Any], seconds: float, timers: Timers) -> None:
+        # Nothing shows whether the code has seen the end of a plain thread.
+        is_unclear = any(isinstance(each, Thread) and not each.is_alive() for each in late)
+        if is_recorded := not is_unclear and self._is_new() and not timers.is_full():
+            record = {**self._describe(wait), "running": names_of(late), "gave_up": True}
+            self._open(record, seconds, timers)
+        self._live.root.activity.depends_on_timing |= not (is_recorded and wait.identity)
 
     def _continues(self, last: _Wait, members: list[Any]) -> bool:
         """A loop may also poll several jobs in turn."""
-        identity, counts = identity_of(members), self._series().counts
-        polls = max(counts[each] for each in (identity, *members[:1]))
-        return last.identity == identity or (bool(identity) and polls >= IN_A_ROW_MAX)
+        identity = identity_of(members)
+        return last.identity == identity or bool(identity and self._polls[identity] >= IN_A_ROW_MAX)
 
     def _ends_in_time(self, wait: _Wait, expiry: Expiry, timers: Timers) -> bool:
         if extend(expiry.wait, lambda: self._holds(wait, timers), min(expiry.seconds, 1)):
@@ -127,7 +143,6 @@ class HandlerTimeouts:
                 if is_beyond_limit and not is_started_by_handler():
                     for each in wait.members or [None]:
                         self._unrecorded.setdefault(each, time.monotonic())
-                    self._live.root.activity.depends_on_timing = True
                 self._series().counts[wait.subject] += 1
                 return False
         # Nothing can hold back a job that is about to send a message.
@@ -140,8 +155,13 @@ class HandlerTimeouts:
         return is_in_time
 
     def began(self, entry: Message) -> None:
-        """The handler has begun a recorded operation. A step gets its index only at its end."""
-        if entry.kind != pb.ENTRY_KIND_STEP:
+        """The handler has begun a recorded operation."""
+        # A step gets its index only at its end, and a task's effect when its loop next runs.
+        if entry.kind == pb.ENTRY_KIND_STEP or entry.origin.inserted_at:
+            return
+        if entry.kind == pb.ENTRY_KIND_EFFECT and not is_blocking():
+            self._skip_lost(lambda timeout: bool(timeout.origin.turn < entry.origin.turn))
+        else:
             self._skip_lost(lambda timeout: bool(timeout.index < entry.index))
 
     def is_awaited(self) -> bool:

@@ -4,6 +4,7 @@ The order of outcomes holds up a job only while it has an operation left. After 
 could be late in one pass and in time in the next.
 """
 
+import math
 import threading
 import time
 import weakref
@@ -34,19 +35,29 @@ class JoinedJob:
     is_ending = False
     # It waits for a recorded timeout.
     is_early = False
+    # The operations that its own thread has begun.
+    first_key = last_key = ""
+    # Its place among the jobs that races have reported.
+    rank = math.inf
 
     def __init__(self, name: str, number: int, jobs: "JoinedJobs") -> None:
         # The future or thread may outlive the run.
         self.name, self.number, self._jobs = name, number, weakref.ref(jobs)
+        self._submitted = time.monotonic()
+
+    def seconds(self) -> float:
+        return round(time.monotonic() - self._submitted, 1)
 
     def begin(self) -> None:
         if jobs := self._jobs():
             jobs.threads[threading.get_ident()] = False
+            jobs.by_thread[threading.get_ident()] = self
 
     def end(self) -> None:
         """Call this on the job's thread, before its result is visible."""
         if jobs := self._jobs():
             jobs.threads.pop(threading.get_ident(), None)
+            jobs.by_thread.pop(threading.get_ident(), None)
             jobs.hold(self)
 
 
@@ -56,6 +67,9 @@ class JoinedJobs:
         self._live, self._queue, self._activity = live, live.root.queue, live.root.activity
         self.threads, self._started = self._activity.job_threads, 0
         self.ended: set[int] = set()
+        self.by_thread: dict[int, JoinedJob] = {}
+        self.by_name: dict[str, JoinedJob] = {}
+        self.by_key: dict[str, JoinedJob] = {}
         self._counts: Counter[str] = Counter()
         self._timeouts: dict[str, list[Message]] = defaultdict(list)
         for entry, names in timeouts:
@@ -69,7 +83,14 @@ class JoinedJobs:
         kind = _digest([getattr(function, "__name__", type(function).__name__), *texts[:1]])
         self._counts[kind] += 1
         self._started += 1
-        return JoinedJob(f"{kind}-{self._counts[kind]}", self._started, self)
+        name = f"{kind}-{self._counts[kind]}"
+        job = self.by_name[name] = JoinedJob(name, self._started, self)
+        return job
+
+    def began(self, key: str) -> None:
+        if job := self.by_thread.get(threading.get_ident()):
+            job.first_key, job.last_key = job.first_key or key, key
+            self.by_key[job.first_key] = job
 
     @contextmanager
     def last_look(self, members: list[Any], wait: Callable[[float], bool]) -> Iterator[bool]:
@@ -77,7 +98,7 @@ class JoinedJobs:
         with self._live.lock:
             self._activity.collects_until = time.monotonic() + _RECORDING_SECONDS_MAX
         try:
-            ending = [each for each in members if (job := _job_of(each)) and job.is_ending]
+            ending = [each for each in members if (job := job_of(each)) and job.is_ending]
             for _ in range(_ENDING_POLLS):
                 if not (ending := [each for each in ending if not _has_reported(each)]):
                     break
@@ -89,14 +110,14 @@ class JoinedJobs:
     def outside_operations(self, members: list[Any]) -> list[str]:
         """Names the unfinished ones that no outcome holds up. Queued ones come last."""
         callers = self._callers()
-        unfinished = list(filter(_is_unfinished, members))
+        unfinished = list(filter(is_unfinished, members))
         free = [e for e in unfinished if not _is_queued(e) and not _waits_for(e, callers)]
         free += filter(_is_queued, unfinished)
-        return [job.name for job in map(_job_of, free[:_NAMES_MAX]) if job]
+        return names_of(free)
 
     def are_held_up(self, members: list[Any]) -> bool:
         """Whether only an outcome or a recorded timeout can let any of the unfinished ones end."""
-        callers, unfinished = self._callers(), list(filter(_is_unfinished, members))
+        callers, unfinished = self._callers(), list(filter(is_unfinished, members))
         return bool(unfinished) and all(_waits_for(e, callers) or _is_early(e) for e in unfinished)
 
     def hold(self, job: JoinedJob) -> None:
@@ -129,28 +150,32 @@ class JoinedJobs:
 
 def identity_of(members: list[Any]) -> tuple[str, ...]:
     """Returns digests of the names and of the numbers of a wait's jobs, if it has any."""
-    if not (jobs := [job for job in map(_job_of, members) if job]):
+    if not (jobs := [job for job in map(job_of, members) if job]):
         return ()
     return _digest(sorted(j.name for j in jobs)), _digest(sorted(j.number for j in jobs))
 
 
+def names_of(members: list[Any]) -> list[str]:
+    return [job.name for job in map(job_of, members[:_NAMES_MAX]) if job]
+
+
 def first_unfinished(members: list[Any]) -> int:
     """Returns the number of that job, or 0."""
-    jobs = map(_job_of, filter(_is_unfinished, members))
+    jobs = map(job_of, filter(is_unfinished, members))
     return min((job.number for job in jobs if job), default=0)
 
 
-def _job_of(member: object) -> JoinedJob | None:
+def job_of(member: object) -> JoinedJob | None:
     return getattr(member, "_caxton_joined", None)
 
 
-def _is_unfinished(member: object) -> bool:
+def is_unfinished(member: object) -> bool:
     is_alive = isinstance(member, threading.Thread) and member.is_alive()
     return is_alive or is_unfinished_future(member)
 
 
 def _is_early(member: object) -> bool:
-    return bool((job := _job_of(member)) and job.is_early)
+    return bool((job := job_of(member)) and job.is_early)
 
 
 def _is_queued(member: object) -> bool:
@@ -163,8 +188,8 @@ def _waits_for(member: object, callers: set[int]) -> bool:
 
 def _has_reported(member: Any) -> bool:
     """A finished future keeps its lock until it has told its waiters."""
-    if _is_unfinished(member) or isinstance(member, threading.Thread):
-        return not _is_unfinished(member)
+    if is_unfinished(member) or isinstance(member, threading.Thread):
+        return not is_unfinished(member)
     if is_free := member._condition.acquire(blocking=False):
         member._condition.release()
     return bool(is_free)

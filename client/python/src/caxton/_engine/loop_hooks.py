@@ -8,7 +8,7 @@ import asyncio
 import gc
 import math
 import threading
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from concurrent.futures import Executor, Future, ThreadPoolExecutor
 from contextvars import Context, ContextVar
 from functools import partial
@@ -25,6 +25,10 @@ from caxton._runtime import Promise
 _DEADLINES = ("_on_timeout", "_release_waiter", "_handle_timeout", "_timeout")
 
 
+# Takes members that have finished, and returns those that the code may see as finished.
+Race = Callable[[list[Future[Any]]], list[Future[Any]]]
+
+
 class Joined(Protocol):
     def begin(self) -> None: ...
     def end(self) -> None: ...
@@ -39,6 +43,7 @@ class Recorder(Protocol):
     def thread_waits(self, members: list[Any], is_timed: bool) -> None: ...
     def awaits_thread_timeout(self) -> bool: ...
     def add_job(self, function: object, arguments: Iterable[object]) -> Joined | None: ...
+    def race(self, members: Iterable[Future[Any]]) -> Race | None: ...
     def branch_expired(self, expiry: Expiry) -> bool: ...
     def watch_polls(self, future: Future[Any], job: Place) -> None: ...
     def share_polls(self) -> None: ...
@@ -48,6 +53,7 @@ class Recorder(Protocol):
 class Watcher(Threads, Protocol):
     watched: bool
     task_count: int
+    job_count: int
     jobs: set[Promise[Any]]
     started: list[threading.Thread]
     conditions: dict[int, ConditionWait]

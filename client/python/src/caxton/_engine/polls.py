@@ -8,6 +8,7 @@ import time
 import weakref
 import zlib
 from collections import Counter, defaultdict
+from collections.abc import Callable
 from concurrent.futures import Future
 from dataclasses import dataclass, field
 from types import FrameType
@@ -15,6 +16,7 @@ from typing import Any
 
 from caxton._engine.branches import Branch
 from caxton._engine.invocation import Invocation
+from caxton._engine.job_order import NumberedFuture
 from caxton._engine.markers import record_unordered
 from caxton._engine.places import Place, note_poll, place
 from caxton._log import log
@@ -71,18 +73,18 @@ class _Job:
         return next((each for each in unused if each not in present), own)
 
 
-class _PolledFuture(Future[Any]):
+class _PolledFuture(NumberedFuture):
     _caxton_job: _Job
 
     def done(self) -> bool:
         job = self._caxton_job
         if not job.done and job.asker == _asker() and (polls := job.polls()):
             job.done = polls.answer(self, job.series(sys._getframe(1)))
-            return job.done
+            return job.done and super().done()
         return super().done()
 
 
-class NodeFuture(Future[Any]):
+class NodeFuture(NumberedFuture):
     branch: Branch | None = None
 
     def done(self) -> bool:
@@ -92,7 +94,7 @@ class NodeFuture(Future[Any]):
 
 
 def watch_node_polls(future: Any, branch: Branch) -> None:
-    if type(future) is Future:
+    if type(future) is NumberedFuture:
         future.__class__, vars(future)["branch"] = NodeFuture, branch
         future.add_done_callback(branch.note_end)
 
@@ -117,7 +119,7 @@ class Polls:
             self._lines[job].append(line)
 
     def watch(self, future: Any, job: Place) -> None:
-        if type(future) is Future:
+        if type(future) is NumberedFuture:
             name = ".".join(map(str, job.thread[:-1]))
             lines = self._lines.get(name, [])
             vars(future)["_caxton_job"] = _Job(weakref.ref(self), name, lines, _asker())
@@ -152,24 +154,26 @@ class Polls:
         if series.asked <= (pending if done else 2 * pending - 1):
             return done and is_long and Future.done(future)
         if done:
-            self._wait_for(future)
+            wait_for_job(live, lambda: Future.done(future))
             return True
         done = Future.done(future)
         with live.lock:
             self._private.setdefault(_asker(), {})[series.name] = series.asked - done, done
         return done
 
-    def _wait_for(self, future: Future[Any]) -> None:
-        deadline = time.monotonic() + _WAIT_SECONDS
-        while not Future.done(future):
-            self._live.check()
-            if time.monotonic() > deadline:
-                problem = (
-                    "a replay waited in vain for a future that had been done at this point. "
-                    "Move slow work and limiters into steps, and resume the run"
-                )
-                raise self._live.fail(FinalFailure(problem))
-            time.sleep(_POLL_SECONDS)
+
+def wait_for_job(live: Invocation, is_over: Callable[[], bool], extra_seconds: float = 0) -> None:
+    deadline = time.monotonic() + _WAIT_SECONDS + extra_seconds
+    while not is_over():
+        live.check()
+        if time.monotonic() > deadline:
+            problem = (
+                "a replay waited in vain for a future that had been done at this point. "
+                "Move slow work and limiters into steps, and resume the run"
+            )
+            live.divergence.replay_again(live.root, problem)
+            raise live.fail(FinalFailure(problem))
+        time.sleep(_POLL_SECONDS)
 
 
 def _checksum(line: str) -> str:

@@ -21,6 +21,7 @@ from typing import Any
 from caxton._engine.blocked import ThreadWatch
 from caxton._engine.branches import Branch
 from caxton._engine.call_sites import branch_site, call_site
+from caxton._engine.job_order import give_number, next_end
 from caxton._engine.loop_hooks import Joined, Watcher, current_activity
 from caxton._engine.places import START, fork_thread, place
 from caxton._runtime import Promise
@@ -149,6 +150,7 @@ def watch_threads() -> None:
             finally:
                 if joined:
                     joined.end()
+                ended.append(next_end())
                 vars(runner.pop()).pop("_caxton_joiners", None)
                 submitter.reset(token)
                 branch_site.reset(outer)
@@ -160,6 +162,7 @@ def watch_threads() -> None:
 
         job: Promise[None] = Promise()
         own_joiners, runner = joiners(time.monotonic(), is_awaited), list[threading.Thread]()
+        ended: list[int] = []
         activity.jobs.add(job)
         if reader := threading.get_ident() if activity.is_reader() else 0:
             # All pools submit under one lock, and waiting for it is no sign of being idle.
@@ -176,6 +179,10 @@ def watch_threads() -> None:
         vars(future).update(
             _caxton_runner=runner, _caxton_pool_threads=pool._threads, _caxton_joined=joined
         )
+        vars(future)["_caxton_end"] = ended
+        if not is_awaited:
+            activity.job_count += 1
+            give_number(future, activity.job_count)
         future.add_done_callback(end)
         if detours:
             detours.watch_polls(future, own)

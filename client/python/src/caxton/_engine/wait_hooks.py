@@ -109,7 +109,6 @@ def _begin_wait(timeout: float | None, thread: threading.Thread | None) -> Watch
     # A pool makes these two kinds of waits only in some passes.
     if timeout != 0 and not _is_starting_thread() and not is_started_by_handler():
         if activity.has_expired and activity.detours:
-            activity.has_expired = False
             members = [thread] if thread else joined_in(sys._getframe()) or []
             activity.detours.thread_waits(members, timeout is not None)
         activity.polls = timeout is not None

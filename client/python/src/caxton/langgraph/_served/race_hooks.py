@@ -1,18 +1,17 @@
-"""Lets a served graph choose what `wait` and `as_completed` report to the code of its nodes.
-
-Programs have already imported these functions by name, so the function objects themselves change.
-"""
+"""Lets a served graph choose what `wait` and `as_completed` report to the code of its nodes."""
 
 import asyncio
-import math
 import sys
 from collections import deque
-from collections.abc import Awaitable, Callable, Iterable, Iterator
+from collections.abc import Awaitable, Callable, Iterator
 from concurrent import futures
-from functools import cache, partial
-from types import FunctionType
+from functools import cache
 from typing import Any
 
+from caxton._engine.completions import watch_completions
+from caxton._engine.function_hooks import wrap_in_place
+from caxton._engine.invocation import calling_invocation
+from caxton._engine.job_order import RankedSet
 from caxton._runtime import run_sync
 from caxton.langgraph._served.hooks import host
 from caxton.langgraph._served.host import Choose
@@ -23,30 +22,12 @@ _FRAMEWORKS = {"langgraph", "langchain_core", "anyio", "caxton"}
 
 @cache
 def install() -> None:
-    function: Any
-    hook: Any
-    for function, hook, forward in [
-        (asyncio.wait, _wait, _forward_coroutine),
-        (asyncio.as_completed, _as_completed, _forward),
-        (futures.wait, _wait_on_thread, _forward),
-        (futures.as_completed, _as_completed_on_thread, _forward_generator),
-    ]:
-        plain = FunctionType(function.__code__, function.__globals__, None, function.__defaults__)
-        plain.__kwdefaults__ = function.__kwdefaults__
-        function.__wrapped__, function.__kwdefaults__ = plain, {"_hook": partial(hook, plain)}
-        function.__code__ = forward.__code__
-
-
-def _forward(*args: Any, _hook: Any, **options: Any) -> Any:
-    return _hook(*args, **options)
-
-
-def _forward_generator(*args: Any, _hook: Any, **options: Any) -> Any:
-    yield from _hook(*args, **options)
-
-
-async def _forward_coroutine(*args: Any, _hook: Any, **options: Any) -> Any:
-    return await _hook(*args, **options)
+    # These hooks look at their callers, so they must be the outermost.
+    watch_completions(calling_invocation)
+    wrap_in_place(asyncio.wait, _wait)
+    wrap_in_place(asyncio.as_completed, _as_completed)
+    wrap_in_place(futures.wait, _wait_on_thread)
+    wrap_in_place(futures.as_completed, _as_completed_on_thread)
 
 
 def _racing() -> Callable[[Any], Choose] | None:
@@ -74,23 +55,8 @@ def _wait_on_thread(
 
 async def _split(racing: Callable[[Any], Choose], done: set[Any], pending: set[Any]) -> Any:
     members = done | pending
-    winners = _Winners(await racing(members)(done))
+    winners = RankedSet(await racing(members)(done))
     return winners, type(pending)(members - winners)
-
-
-class _Winners(set[Any]):
-    """Code that takes one member of a tie must get the same one in every pass."""
-
-    def __init__(self, members: Iterable[Any] = ()) -> None:
-        self._ranks = {member: rank for rank, member in enumerate(members)}
-        super().__init__(self._ranks)
-
-    def __iter__(self) -> Iterator[Any]:
-        return iter(sorted(super().__iter__(), key=lambda each: self._ranks.get(each, math.inf)))
-
-    def pop(self) -> Any:
-        self.remove(first := next(iter(self), None))
-        return first
 
 
 class _Order:
