@@ -44,7 +44,9 @@ public final class Pending<T> {
             if (settled.getCancelled()) {
               throw new WaitCancelled(key());
             }
-            return outcome.apply(settled);
+            T value = outcome.apply(settled);
+            run.waits().handOver(entry);
+            return value;
           });
     } catch (OperationFailed failed) {
       run.ending().failureRead(key());

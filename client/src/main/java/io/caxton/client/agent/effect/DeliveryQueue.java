@@ -88,7 +88,7 @@ final class DeliveryQueue {
   void add(Operation operation, boolean awaited) {
     open.add(operation);
     expected.began(operation);
-    expiredWaits.began();
+    expiredWaits.began(operation);
     RecordedEffect known = history.entries.get(operation.key);
     if (replaying
         && known == null
@@ -117,6 +117,9 @@ final class DeliveryQueue {
               .setSite(own ? 0 : site())
               .setOuterTurn(operation.scope.outerTurn)
               .build();
+      if (known != null && !own && prefix.isEmpty()) {
+        operation.scope.live.timedJoins.threadBegan(known, operation.origin.getLagMillis());
+      }
       if (!operation.isLocal()
           && known == null
           && (!inserted.isEmpty() || expected.missing() != null)) {
@@ -225,7 +228,8 @@ final class DeliveryQueue {
     }
     RecordedEffect missing = expected.missing();
     if (heap.isEmpty()) {
-      if (missing != null && !held.isEmpty() && expected.isBehind(missing)) {
+      if (missing != null
+          && ((!held.isEmpty() && expected.isBehind(missing)) || holdsSignals(missing))) {
         return Status.BEHIND;
       }
       if (isChanged(missing)) {
@@ -268,6 +272,17 @@ final class DeliveryQueue {
       admit(true);
     }
     return next(deliver);
+  }
+
+  /** The rest of a replay may cancel a thread's wait, which must not take a signal before then. */
+  private boolean holdsSignals(RecordedEffect missing) {
+    List<Operation> waits =
+        open.stream()
+            .filter(each -> each.kind == EntryKind.ENTRY_KIND_SIGNAL && !each.abandoned)
+            .filter(each -> each.caller != null && !each.caller.equals(each.scope.main))
+            .toList();
+    return !waits.isEmpty()
+        && expected.isBehind(missing, waits.stream().anyMatch(expiredWaits::awaits));
   }
 
   private Status takeInserted(int turn, Consumer<Operation> deliver) {

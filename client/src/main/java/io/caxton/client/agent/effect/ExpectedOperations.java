@@ -126,14 +126,26 @@ final class ExpectedOperations {
         || missing.getOrigin().getLagMillis() > 0;
   }
 
+  /** Whether a recorded operation that the code has not reached followed this outcome. */
+  boolean followed(int outcome) {
+    return outcome > 0 && missing() != null && expected.getLast().getOrigin().getTurn() > outcome;
+  }
+
   boolean isBehind(RecordedEffect missing) {
+    return isBehind(missing, false);
+  }
+
+  /** With {@code timed}, the code is in a wait that will end by itself. */
+  boolean isBehind(RecordedEffect missing, boolean timed) {
     if (!patient || !mayBegin(missing)) {
       return false;
     }
     long now = Threads.millis();
     behindMillis = behindMillis == 0 ? now : behindMillis;
     awaited = missing.getKey();
-    long lag = Math.min(LAG_MILLIS_MAX, 3L * missing.getOrigin().getLagMillis() / 2);
+    long lag =
+        Math.min(
+            timed ? Long.MAX_VALUE : LAG_MILLIS_MAX, 3L * missing.getOrigin().getLagMillis() / 2);
     if (mayBeNested(missing)) {
       // The wait shrinks, because each step of a loop may have such operations.
       deadlineMillis = behindMillis + ((nestedPatienceMillis + lag) >> Math.min(30, nestedMisses));

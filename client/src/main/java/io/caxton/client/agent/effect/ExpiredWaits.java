@@ -3,8 +3,10 @@ package io.caxton.client.agent.effect;
 import com.google.protobuf.ByteString;
 import io.caxton.v1.RecordStep;
 import io.caxton.v1.RunItem;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -20,6 +22,9 @@ final class ExpiredWaits {
   /** A loop that polls must not use up the run's entries. */
   private static final int RECORDED_MAX = 500;
 
+  /** Ends a record if no wait expired between the operation's beginning and its outcome. */
+  private static final String IN_TIME = " in time";
+
   private record Wait(Object blocker, List<StackTraceElement> place) {}
 
   /** Whether the handler's thread last waited for another thread, rather than sleeping. */
@@ -31,6 +36,13 @@ final class ExpiredWaits {
   private Optional<Wait> first = Optional.empty();
 
   private Optional<Wait> current = Optional.empty();
+
+  /** The operations that began since the code was last idle. */
+  private final Set<Operation> unobserved = new HashSet<>();
+
+  /** Those that began with the current wait, or during it. */
+  private final Set<Operation> awaited = new HashSet<>();
+
   private long sinceMillis;
   private boolean delivered;
   private int recorded;
@@ -40,9 +52,11 @@ final class ExpiredWaits {
   }
 
   /** An operation that follows the wait already holds back later outcomes. */
-  void began() {
+  void began(Operation operation) {
     if (Thread.currentThread().equals(scope.main)) {
       first = Optional.empty();
+    } else {
+      unobserved.add(operation);
     }
   }
 
@@ -52,6 +66,7 @@ final class ExpiredWaits {
     if (scope.activity.isOutside(main)) {
       joined = LockSupport.getBlocker(main) != null;
     }
+    Optional<Wait> last = current;
     current =
         scope.isRoot()
                 && scope.activity.isOutside(main)
@@ -59,6 +74,11 @@ final class ExpiredWaits {
             ? Optional.ofNullable(LockSupport.getBlocker(main))
                 .map(blocker -> new Wait(blocker, List.of(main.getStackTrace())))
             : Optional.empty();
+    if (!current.equals(last) || current.isEmpty()) {
+      awaited.clear();
+    }
+    awaited.addAll(unobserved);
+    unobserved.clear();
     if ((delivered || first.isEmpty()) && !current.equals(first)) {
       first = current;
       sinceMillis = Threads.millis();
@@ -66,15 +86,29 @@ final class ExpiredWaits {
     delivered = false;
   }
 
+  /** Whether the handler's thread is still in the timed wait with which this operation began. */
+  boolean awaits(Operation operation) {
+    return current.isPresent() && awaited.contains(operation);
+  }
+
   boolean isEarly(Operation next) {
-    long waited = Threads.millis() - sinceMillis - (current.equals(first) ? MARGIN_MILLIS : 0);
     return current.isPresent()
         && scope
             .live
             .history
             .find(key(next.key))
-            .filter(entry -> waited < Long.parseLong(entry.getResult().toStringUtf8()))
+            .filter(entry -> isEarly(next, entry.getResult().toStringUtf8()))
             .isPresent();
+  }
+
+  private boolean isEarly(Operation next, String record) {
+    boolean isFirst = current.equals(first);
+    // The expired waits were for other operations, so a delay would only make this one late too.
+    if (record.endsWith(IN_TIME) && !isFirst && awaits(next)) {
+      return false;
+    }
+    long waited = Threads.millis() - sinceMillis - (isFirst ? MARGIN_MILLIS : 0);
+    return waited < Long.parseLong(record.replace(IN_TIME, ""));
   }
 
   void delivering(Operation next) {
@@ -85,12 +119,14 @@ final class ExpiredWaits {
         && !live.journal.log.isOlder()
         && !live.timedJoins.hasExpiredEarly()
         && recorded++ < RECORDED_MAX) {
-      ByteString millis = ByteString.copyFromUtf8(Long.toString(Threads.millis() - sinceMillis));
+      long millis = Threads.millis() - sinceMillis;
+      ByteString record = ByteString.copyFromUtf8(millis + (awaits(next) ? IN_TIME : ""));
       live.scheduler.exchange.queue(
           RunItem.newBuilder()
               .setKey(key(next.key))
-              .setStep(RecordStep.newBuilder().setValue(true).setResult(millis)));
+              .setStep(RecordStep.newBuilder().setValue(true).setResult(record)));
     }
+    awaited.remove(next);
   }
 
   static String key(String next) {

@@ -181,15 +181,18 @@ record Operations(Invocation live) {
             }
           }
         });
+    checkInterrupt(scope, operation);
+    if (!operation.delivered || live.isOver(scope)) {
+      throw live.exit(scope);
+    }
+  }
+
+  void checkInterrupt(Scope scope, Operation operation) {
     if (!live.isOver(scope)
         && Thread.currentThread().isInterrupted()
         && cancels(scope, operation)) {
       throw new CancellationException(
           "the thread that waited for '" + operation.key + "' was interrupted");
-    }
-
-    if (!operation.delivered || live.isOver(scope)) {
-      throw live.exit(scope);
     }
   }
 
@@ -207,9 +210,31 @@ record Operations(Invocation live) {
       if (thread.equals(operation.caller) && !operation.abandoned) {
         operation.abandoned = true;
         operation.stop();
+        checkCancelled(operation);
         live.scheduler.unreadIfAbandoned(operation);
       }
       return true;
+    }
+  }
+
+  /** A signal on which the run has acted must not return to the buffer. */
+  private void checkCancelled(Operation wait) {
+    if (wait.kind == EntryKind.ENTRY_KIND_SIGNAL
+        && wait.scope.isRoot()
+        && live.history
+            .find(wait.key)
+            .filter(
+                entry ->
+                    History.isDone(entry)
+                        && wait.scope.queue().expected.followed(entry.getOutcome()))
+            .isPresent()) {
+      wait.abandoned = false;
+      String problem =
+          "a replay cancelled '"
+              + wait.key
+              + "', which had received a signal. Give the wait its own timeout, and resume the"
+              + " run. If the code has changed, put the change behind run.version";
+      live.scheduler.fail(live.nextReplay(problem).orElseGet(() -> new FinalFailure(problem)));
     }
   }
 

@@ -29,7 +29,10 @@ final class TimedJoins {
   /** A thread that began its operation later than this may have missed a timeout unnoticed. */
   private static final long PROMPT_MILLIS_MAX = 250;
 
-  private static final Pattern JDK = Pattern.compile("(java|jdk)\\..*");
+  /** A thread that is this much slower than before may have missed a timer that no sample shows. */
+  private static final long DELAY_MILLIS_MAX = 500;
+
+  private static final Pattern LIBRARY = Pattern.compile("(java|jdk|com\\.google\\.common)\\..*");
 
   /** The runs in which another thread was seen in a timed join. A fast replay may show none. */
   private static final Map<String, Boolean> NESTED =
@@ -52,6 +55,12 @@ final class TimedJoins {
 
   /** The same with less certainty, because the thread has only gone on to another future. */
   private int movedAt = -1;
+
+  /** For how long the replay had stood still at that point. */
+  private long movedAfterMillis;
+
+  /** An entry that was delayed so much since the last operation of the handler's thread. */
+  private Optional<RecordedEffect> delayed = Optional.empty();
 
   /** The replay continues although a timeout may have expired in it. */
   private boolean isDoubtful;
@@ -106,11 +115,13 @@ final class TimedJoins {
     boolean own =
         stack.stream()
             .map(StackTraceElement::getClassName)
-            .dropWhile(JDK.asMatchPredicate())
+            .dropWhile(LIBRARY.asMatchPredicate())
             .limit(1)
             .noneMatch(ThreadScope.SDK.asMatchPredicate());
     boolean closing = stack.stream().anyMatch(frame -> frame.getMethodName().equals("close"));
-    return own && !closing ? stack : List.of();
+    // The thread may have continued since its state was read.
+    boolean timed = stack.stream().anyMatch(frame -> frame.getMethodName().equals("parkNanos"));
+    return own && timed && !closing ? stack : List.of();
   }
 
   private void moveTo(List<StackTraceElement> next) {
@@ -120,6 +131,7 @@ final class TimedJoins {
             : Optional.ofNullable(LockSupport.getBlocker(live.root.main)).orElse(blocker);
     boolean hasLeft = !place.equals(next);
     if (mayHaveExpired() && (hasLeft || !Objects.equals(awaited, blocker)) && isQuiet()) {
+      movedAfterMillis = movedAt < 0 ? quietMillis() : movedAfterMillis;
       movedAt = movedAt < 0 ? position : movedAt;
       expiredAt = hasLeft && expiredAt < 0 ? position : expiredAt;
     }
@@ -131,6 +143,10 @@ final class TimedJoins {
     return Threads.millis() - deliveredMillis > REACTION_MILLIS;
   }
 
+  private long quietMillis() {
+    return Threads.millis() - Math.max(begunMillis, deliveredMillis);
+  }
+
   private boolean mayHaveExpired() {
     return !place.isEmpty()
         && !(blocker instanceof Future<?> future && future.isDone() && !future.isCancelled());
@@ -139,11 +155,20 @@ final class TimedJoins {
   /** Whether a timeout may have ended otherwise in this replay than in an earlier pass. */
   boolean mayDiffer() {
     return isDoubtful
-        || (hasTimedJoin && live.history.begunIn("").stream().anyMatch(TimedJoins::beganLate));
+        || (live.history.begunIn("").stream().anyMatch(each -> beganAfter(each, 0))
+            && (hasTimedJoin || TimerChoices.hasHiddenTimer()));
   }
 
-  private static boolean beganLate(RecordedEffect entry) {
-    return entry.getOrigin().getSite() != 0 && entry.getOrigin().getLagMillis() > PROMPT_MILLIS_MAX;
+  /** Whether a timeout of this length may have expired before a thread began the entry. */
+  private static boolean beganAfter(RecordedEffect entry, long millis) {
+    long promptMillis = Math.max(PROMPT_MILLIS_MAX, millis - PROMPT_MILLIS_MAX);
+    return entry.getOrigin().getSite() != 0 && entry.getOrigin().getLagMillis() > promptMillis;
+  }
+
+  void threadBegan(RecordedEffect entry, long lagMillis) {
+    if (lagMillis > entry.getOrigin().getLagMillis() + DELAY_MILLIS_MAX) {
+      delayed = Optional.of(entry);
+    }
   }
 
   void delivered(int position) {
@@ -171,8 +196,11 @@ final class TimedJoins {
     moveTo(List.of());
     int expired = expiredAt;
     int moved = movedAt;
+    long timeoutMillis = moved < 0 ? quietMillis() : movedAfterMillis;
+    Optional<RecordedEffect> slow = delayed;
     expiredAt = -1;
     movedAt = -1;
+    delayed = Optional.empty();
     Optional<RecordedEffect> recorded = live.history.find(key);
     boolean polls =
         !names.add(Keys.withoutDigits(key))
@@ -189,10 +217,13 @@ final class TimedJoins {
     }
     boolean isSuspected = missed.isEmpty();
     // A new JVM can be too slow for a timeout just once, so a suspicion is worth another replay.
-    return missed
-        .or(() -> missedWithoutRecord(moved, key))
-        .or(() -> missedByFallback(key))
-        .flatMap(each -> reject(each, isSuspected ? !beganLate(each) : expired >= 0));
+    missed = missed.or(() -> missedWithoutRecord(moved, key)).or(() -> missedByFallback(key));
+    if (missed.isEmpty()) {
+      return slow.filter(each -> TimerChoices.hasHiddenTimer())
+          .flatMap(each -> reject(each, false));
+    }
+    RecordedEffect late = missed.get();
+    return reject(late, isSuspected ? !beganAfter(late, timeoutMillis) : expired >= 0);
   }
 
   private Optional<RuntimeException> reject(RecordedEffect missed, boolean isCertain) {
@@ -223,8 +254,7 @@ final class TimedJoins {
             .find(key)
             .filter(each -> each.getOrigin().getTurn() > position + 1)
             .isPresent();
-    boolean hasWaited = isQuiet() && Threads.millis() - begunMillis > REACTION_MILLIS;
-    return isAhead && hasWaited && TimerChoices.hasHiddenTimer()
+    return isAhead && quietMillis() > REACTION_MILLIS && TimerChoices.hasHiddenTimer()
         ? missed(position, key).filter(this::isHeldUp)
         : Optional.empty();
   }

@@ -4,7 +4,6 @@ import com.google.common.cache.CacheBuilder;
 import io.caxton.client.agent.FinalFailure;
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
@@ -100,8 +99,8 @@ final class TimerChoices {
     Integer before = DIGESTS.put(live.localId() + "/" + question.key, text.hashCode());
     if (before == null) {
       live.replayIfAllowed(question.scope, problem);
-      Invocation.LOG.log(Level.WARNING, "in run " + live.history.runId + ", " + problem);
-    } else if (before == text.hashCode()) {
+    }
+    if (before == null || before == text.hashCode()) {
       live.root.queue().expected.passed.reject(question.scope, new FinalFailure(problem));
     }
   }

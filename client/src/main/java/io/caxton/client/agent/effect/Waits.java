@@ -102,6 +102,14 @@ public final class Waits {
     return operations.outcome(operation);
   }
 
+  /** Decoding a signal takes time, in which the code may have cancelled the calling thread. */
+  public void handOver(Operation operation) {
+    if (operation.kind == EntryKind.ENTRY_KIND_SIGNAL
+        && Thread.currentThread().equals(operation.caller)) {
+      operations.checkInterrupt(operation.scope, operation);
+    }
+  }
+
   public void cancel(Operation operation) {
     synchronized (live.lock) {
       live.check(live.scope());
