@@ -119,7 +119,8 @@ final class InitCommand implements Callable<Integer> {
                   "src/test/java/example/RefundCrashTest.java"),
               List.of(),
               "mvn test",
-              "java -cp 'target/classes:target/dependency/*' example.RefundAgent 127.0.0.1:7001",
+              "java --enable-native-access=ALL-UNNAMED -cp 'target/classes:target/dependency/*'"
+                  + " example.RefundAgent 127.0.0.1:7001",
               "{\"order\":\"A7\"}");
     };
   }
