@@ -180,3 +180,42 @@ def test_a_winner_that_never_ends_in_a_replay_fails_the_run(app, monkeypatch):
 
     with pytest.raises(RunFailed, match="waited in vain"):
         run_twice(app, "handler", buy)
+
+
+@pytest.mark.long
+def test_a_retry_does_not_wait_for_the_place_of_a_failed_job_without_steps(app, monkeypatch):
+    monkeypatch.setattr(polls, "_WAIT_SECONDS", 3)
+
+    def buy(run, is_replay):
+        has_seen_bob = threading.Event()
+
+        def ask(name):
+            if name == "ann" and not is_replay:
+                raise ConnectionError
+            return has_seen_bob.wait() if name == "ann" else time.sleep(0.3)
+
+        with futures.ThreadPoolExecutor() as pool:
+            jobs = {pool.submit(ask, name): name for name in ("ann", "bob")}
+            for job in futures.as_completed(jobs):
+                if jobs[job] == "bob":
+                    has_seen_bob.set()
+        return run.step("next", bool)
+
+    assert run_twice(app, "handler", buy) == [False, False]
+
+
+@pytest.mark.long
+def test_a_winner_may_leave_an_operation_pending(app):
+    def buy(run, is_replay):
+        def quote(name):
+            run.start_sleep(name, 100)
+            time.sleep((name == "ann") == is_replay)
+            return name
+
+        with futures.ThreadPoolExecutor() as pool:
+            jobs = [pool.submit(quote, name) for name in ("ann", "bob")]
+            winner = next(futures.as_completed(jobs)).result()
+        run.step("next", bool)
+        return winner
+
+    assert run_twice(app, "handler", buy) == ["ann", "ann"]

@@ -94,6 +94,27 @@ def test_a_loop_whose_job_ends_just_after_its_last_poll_gives_up_again(app, plac
     assert run_twice(app, place, collect) == [False, False]
 
 
+@pytest.mark.parametrize("how", ["callback", "running"])
+def test_a_loop_that_sees_the_end_otherwise_has_not_given_up(app, how):
+    @app.task
+    def collect(run):
+        may_end, ended = threading.Event(), []
+        with futures.ThreadPoolExecutor() as pool:
+            job = pool.submit(may_end.wait)
+            if how == "callback":
+                job.add_done_callback(ended.append)
+            for _ in range(IN_A_ROW_MAX + 2):
+                futures.wait([job], 0.01)
+            may_end.set()
+            while not ended if how == "callback" else job.running():
+                time.sleep(0.01)
+        run.step("next", bool)
+
+    with app.worker():
+        (handle := collect.submit_sync()).result_sync(30)
+    assert not [each for each in handle.history_sync() if "gave_up" in repr(each)]
+
+
 def test_a_wait_after_a_loop_that_gave_up_keeps_its_result(app):
     def collect(run, is_replay):
         is_over = threading.Event()

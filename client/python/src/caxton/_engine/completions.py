@@ -18,7 +18,7 @@ from typing import TYPE_CHECKING, Any
 from caxton._engine import places
 from caxton._engine.function_hooks import wrap_in_place
 from caxton._engine.history import VOID
-from caxton._engine.job_order import RankedSet, by_end, by_start, note_look
+from caxton._engine.job_order import RankedSet, by_end, by_start, has_failed, note_look
 from caxton._engine.loop_hooks import Race
 from caxton._engine.markers import record_unordered
 from caxton._engine.thread_hooks import is_started_by_handler, node_branch
@@ -42,7 +42,7 @@ def watch_completions(calling_invocation: Callable[[], "Invocation | None"]) -> 
                 # These had ended before the call. The last one is yielded first.
                 finished.sort(key=by_end, reverse=True)
                 names = sys._getframe(1).f_locals
-                if race := _race(names["fs"]):
+                if race := _race(set(names["fs"])):
                     waiter._caxton_order = _Order(race)
                 if "end_time" in names and not live.journal.older_cluster:
                     waiter._caxton_deadline = _Deadline(live, names["end_time"], names["fs"])
@@ -57,7 +57,7 @@ def watch_completions(calling_invocation: Callable[[], "Invocation | None"]) -> 
     wrap_in_place(_base.wait, _wait)
 
 
-def _race(members: Any) -> Race | None:
+def _race(members: set[Any]) -> Race | None:
     detours = (activity := handlers_activity()) and activity.detours
     return detours.race(members) if detours else None
 
@@ -68,18 +68,17 @@ def _wait(
     result = plain(fs, timeout, return_when)
     if not handlers_activity():
         return result
-    members = sorted(result.done | result.not_done, key=by_start)
     is_race = return_when != _base.ALL_COMPLETED
     done = sorted(result.done, key=by_end if is_race else by_start)
-    if is_race and done and (race := _race(members)):
+    if is_race and done and (race := _race(result.done | result.not_done)):
         chosen = race(done)
         # A job that had failed may have succeeded in a retry.
-        is_valid = return_when == _base.FIRST_COMPLETED or any(e._exception for e in chosen)
+        is_valid = return_when == _base.FIRST_COMPLETED or any(map(has_failed, chosen))
         done = chosen if is_valid else [*chosen, *done]
     winners = RankedSet(dict.fromkeys(done))
     for each in done:
         note_look(each)
-    return result._make((winners, RankedSet(each for each in members if each not in winners)))
+    return result._make((winners, (result.not_done | result.done) - winners))
 
 
 class _Order:

@@ -6,6 +6,7 @@ import json
 from collections.abc import Callable, Iterable
 from concurrent import futures
 from contextvars import Context, copy_context
+from functools import partial
 from typing import Any
 
 from caxton._engine import places
@@ -287,12 +288,12 @@ class Detours:
                 self._races.record()
             return self._timeouts.jobs.add(function, arguments)
 
-    def race(self, members: Iterable[futures.Future[Any]]) -> Race | None:
+    def race(self, members: set[futures.Future[Any]]) -> Race | None:
         if not (self._is_handler() and self.can_record()):
             return None
         with self._live.lock:
             self._races = self._races or JobRaces(self._live, self._timeouts.jobs)
-            return self._races.among(members)
+            return partial(self._races.choose, members)
 
     def add_join(self, operation: Operation, counts: bool) -> None:
         self._recorded += counts

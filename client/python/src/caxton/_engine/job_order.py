@@ -5,8 +5,10 @@
 
 import itertools
 import math
+from collections import deque
 from collections.abc import Iterable, Iterator
 from concurrent.futures import Future
+from threading import Thread
 from typing import Any
 
 _ends = itertools.count()
@@ -20,6 +22,9 @@ class NumberedFuture(Future[Any]):
 
     def done(self) -> bool:
         return note_look(self)
+
+    def running(self) -> bool:
+        return not note_look(self) and super().running()
 
     def result(self, timeout: float | None = None) -> Any:
         try:
@@ -41,14 +46,18 @@ class RankedSet(set[Any]):
 
     def __init__(self, members: Iterable[Any] = ()) -> None:
         self._ranks = {member: rank for rank, member in enumerate(members)}
+        self._unpopped = deque(self._ranks)
         super().__init__(self._ranks)
 
     def __iter__(self) -> Iterator[Any]:
         return iter(sorted(super().__iter__(), key=lambda each: self._ranks.get(each, math.inf)))
 
     def pop(self) -> Any:
-        self.remove(first := next(iter(self), None))
-        return first
+        while self._unpopped:
+            if (first := self._unpopped.popleft()) in self:
+                self.remove(first)
+                return first
+        return super().pop()
 
 
 def give_number(future: Any, number: int) -> None:
@@ -67,6 +76,19 @@ def note_look(future: Future[Any]) -> bool:
 
 def was_seen_done(future: object) -> bool:
     return getattr(future, "_caxton_seen", False)
+
+
+def may_have_been_seen(member: object) -> bool:
+    """Nothing shows whether the code has noticed the end of a plain thread, or a callback."""
+    if isinstance(member, Thread):
+        return not member.is_alive()
+    modules = (getattr(each, "__module__", "") for each in getattr(member, "_done_callbacks", ()))
+    has_callback = any(not str(each).startswith("caxton.") for each in modules)
+    return has_callback and isinstance(member, Future) and Future.done(member)
+
+
+def has_failed(future: Any) -> bool:
+    return future._exception is not None or bool(future.cancelled())
 
 
 def next_end() -> int:

@@ -4,25 +4,28 @@ The order of outcomes decides such a race only if each job ends soon after its l
 What `wait` and `as_completed` have reported is therefore recorded once the handler acts on it.
 """
 
+import bisect
 import itertools
 import json
 import math
-from collections.abc import Iterable
+import time
+from collections import defaultdict
 from concurrent.futures import Future
-from functools import partial
 from typing import Any, NamedTuple
 
 from caxton._engine.blocked import ThreadWatch
 from caxton._engine.invocation import Invocation
+from caxton._engine.job_order import has_failed
 from caxton._engine.joined_jobs import JoinedJob, JoinedJobs, job_of
-from caxton._engine.loop_hooks import Race
 from caxton._engine.markers import record_unordered
 from caxton._engine.polls import wait_for_job
 
 _PREFIX = "caxton-timer-race-"
 _ENTRIES_MAX, _ROWS_PER_ENTRY = 1000, 1000
+# A job that had failed and now takes this much longer is probably trying again.
+_FAILING_SECONDS = 2
 
-Members = dict[JoinedJob, Future[Any]]
+Job = Future[Any]
 
 
 class _Row(NamedTuple):
@@ -31,6 +34,7 @@ class _Row(NamedTuple):
     name: str
     key: str
     seconds: float
+    has_failed: bool
     # The last outcome that had been delivered.
     position: int
     # It was reported together with the previous job.
@@ -42,32 +46,34 @@ class JobRaces:
         self._live, self._jobs, self._entries = live, jobs, 0
         self._ranks = itertools.count()
         self._unsaved: list[_Row] = []
-        # The recorded reports that this pass has not made yet, with the next one last.
+        # The recorded reports. Those that this pass has made are empty.
         self._reports: list[list[_Row]] = []
+        # The numbers of the reports with each name or key, and of those whose jobs have appeared.
+        self._numbers: dict[str, list[int]] = defaultdict(list)
+        self._due: list[int] = []
         while entry := live.history.entries.get(f"{_PREFIX}{self._entries}"):
             self._entries += 1
             for row in map(_Row._make, json.loads(entry.result)):
-                if row.is_tie:
-                    self._reports[-1].append(row)
-                else:
-                    self._reports.append([row])
-        self._reports.reverse()
+                if not row.is_tie:
+                    self._reports.append([])
+                self._reports[-1].append(row)
+                for mark in (row.name, row.key):
+                    self._numbers[mark].append(len(self._reports) - 1)
 
-    def among(self, futures: Iterable[Future[Any]]) -> Race:
-        return partial(self._choose, {job: each for each in futures if (job := job_of(each))})
-
-    def _choose(self, members: Members, done: list[Future[Any]]) -> list[Future[Any]]:
-        new = [job for job in map(job_of, done) if job and job.rank == math.inf]
-        others = [each for each in done if not (job := job_of(each)) or job.rank < math.inf]
-        if not new or not (winners := self._recorded_winners(members)):
+    def choose(self, members: set[Job], done: list[Job]) -> list[Job]:
+        """Returns the members that the code may see as finished, now that these are."""
+        new = {job: each for each in done if (job := job_of(each)) and job.rank == math.inf}
+        others = [each for each in done if job_of(each) not in new]
+        if not (winners := new and self._recorded_winners(members)):
             winners, position = new, self._live.root.queue.last_observed()
             self._unsaved += (
-                _Row(job.name, job.first_key, job.seconds(), position, is_tie=number > 0)
-                for number, job in enumerate(new)
+                _Row(job.name, job.first_key, job.seconds(), has_failed(each), position, number > 0)
+                for number, (job, each) in enumerate(new.items())
             )
-        for job in winners:
+        for job, each in winners.items():
             job.rank = next(self._ranks)
-        return [*others, *map(members.pop, winners)]
+            members.discard(each)
+        return [*others, *winners.values()]
 
     def record(self) -> None:
         """Call this when the handler begins an operation or a job."""
@@ -78,48 +84,61 @@ class JobRaces:
                 record_unordered(self._live.scheduler.exchange, key, json.dumps(part).encode())
                 self._entries += 1
 
-    def _recorded_winners(self, members: Members) -> list[JoinedJob]:
+    def _recorded_winners(self, members: set[Job]) -> dict[JoinedJob, Job]:
         """The reports that name no member belong to other races, or to code that has changed."""
-        for index in reversed(range(len(self._reports))):
-            if any(self._member(row, members) for row in self._reports[index]):
-                found = (self._wait_for(row, members) for row in self._reports.pop(index))
-                if winners := list(dict.fromkeys(filter(None, found))):
+        while self._jobs.new_marks:
+            for number in self._numbers.pop(self._jobs.new_marks.popleft(), ()):
+                bisect.insort(self._due, number, key=lambda each: -each)
+        for index in reversed(range(len(self._due))):
+            rows = self._reports[self._due[index]]
+            futures = [found[1] for found in map(self._find, rows) if found]
+            if futures and members.isdisjoint(futures):
+                continue
+            number = self._due.pop(index)
+            if futures:
+                self._reports[number] = []
+                if winners := dict(filter(None, (self._wait_for(row, members) for row in rows))):
                     return winners
-        return []
+        return {}
 
-    def _member(self, row: _Row, members: Members) -> JoinedJob | None:
+    def _find(self, row: _Row) -> tuple[JoinedJob, Job] | None:
         """A key outlasts more changes of the code than a name, but is known only later."""
         job = self._jobs.by_key.get(row.key) or self._jobs.by_name.get(row.name)
-        if not job or job not in members or job.rank < math.inf:
+        if not job or job.rank < math.inf or not (future := job.future and job.future()):
             return None
-        is_unknown = not job.first_key and not Future.done(members[job])
-        return job if is_unknown or job.first_key == row.key else None
+        is_unknown = not job.first_key and not Future.done(future)
+        return (job, future) if is_unknown or job.first_key == row.key else None
 
-    def _wait_for(self, row: _Row, members: Members) -> JoinedJob | None:
+    def _wait_for(self, row: _Row, members: set[Job]) -> tuple[JoinedJob, Job] | None:
         live, activity = self._live, self._live.root.activity
+        end = time.monotonic() + 2 * row.seconds + _FAILING_SECONDS if row.has_failed else math.inf
 
         def is_over() -> bool:
-            job = self._member(row, members)
-            return not job or Future.done(members[job]) or self._is_too_late(job, row)
+            if not (found := self._find(row)) or found[1] not in members or time.monotonic() > end:
+                return True
+            return Future.done(found[1]) or self._is_too_late(found[0], row)
 
-        while (job := self._member(row, members)) and not is_over():
+        while (found := self._find(row)) and not is_over():
             ThreadWatch.stop()
-            with live.scheduler.blocked_loops.blocking(members[job]):
+            with live.scheduler.blocked_loops.blocking(found[1]):
                 live.scheduler.advance(live.root)
                 wait_for_job(live, is_over, extra_seconds=2 * row.seconds)
             if activity.is_reader():
                 activity.watch_thread()
-        if job and not Future.done(members[job]):
+        if not found or found[1] not in members:
+            return None
+        if not Future.done(found[1]) or (row.has_failed and not has_failed(found[1])):
             activity.depends_on_timing = True
             return None
-        return job
+        return found
 
     def _is_too_late(self, job: JoinedJob, row: _Row) -> bool:
         """That is so if the replay has passed it, or if its operation is new or tries again."""
         with self._live.lock:
             if self._live.root.queue.passed:
                 return True
-            if not (operation := self._live.scheduler.operations.get(job.last_key)):
+            operation = self._live.scheduler.operations.get(job.last_key)
+            if not operation or not operation.waiters:
                 return False
             entry = self._live.history.entries.get(operation.key)
             return bool(operation.superseded or not entry or not 0 < entry.outcome <= row.position)

@@ -9,7 +9,7 @@ import threading
 import time
 import weakref
 import zlib
-from collections import Counter, defaultdict
+from collections import Counter, defaultdict, deque
 from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import Future
 from contextlib import contextmanager
@@ -39,6 +39,7 @@ class JoinedJob:
     first_key = last_key = ""
     # Its place among the jobs that races have reported.
     rank = math.inf
+    future: Callable[[], Future[Any] | None] | None = None
 
     def __init__(self, name: str, number: int, jobs: "JoinedJobs") -> None:
         # The future or thread may outlive the run.
@@ -70,6 +71,8 @@ class JoinedJobs:
         self.by_thread: dict[int, JoinedJob] = {}
         self.by_name: dict[str, JoinedJob] = {}
         self.by_key: dict[str, JoinedJob] = {}
+        # The names and first keys that no race has looked up yet.
+        self.new_marks = deque[str]()
         self._counts: Counter[str] = Counter()
         self._timeouts: dict[str, list[Message]] = defaultdict(list)
         for entry, names in timeouts:
@@ -85,12 +88,15 @@ class JoinedJobs:
         self._started += 1
         name = f"{kind}-{self._counts[kind]}"
         job = self.by_name[name] = JoinedJob(name, self._started, self)
+        self.new_marks.append(name)
         return job
 
     def began(self, key: str) -> None:
         if job := self.by_thread.get(threading.get_ident()):
-            job.first_key, job.last_key = job.first_key or key, key
-            self.by_key[job.first_key] = job
+            job.last_key = key
+            if not job.first_key:
+                job.first_key, self.by_key[key] = key, job
+                self.new_marks.append(key)
 
     @contextmanager
     def last_look(self, members: list[Any], wait: Callable[[float], bool]) -> Iterator[bool]:

@@ -180,6 +180,8 @@ def watch_threads() -> None:
             _caxton_runner=runner, _caxton_pool_threads=pool._threads, _caxton_joined=joined
         )
         vars(future)["_caxton_end"] = ended
+        if joined:
+            joined.future = weakref.ref(future)
         if not is_awaited:
             activity.job_count += 1
             give_number(future, activity.job_count)
