@@ -30,15 +30,21 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A loop that cancels a thread's signal wait after a timeout must get each signal once. */
-@Tag("long")
 class CancelledSignalsTest extends WorkflowTestBase {
   private static final long TIMEOUT_MILLIS = 700;
 
   private final AtomicInteger passes = new AtomicInteger();
   private final AtomicInteger polls = new AtomicInteger();
 
+  @Test
+  @Tag("slow")
+  void shouldPayForEachSignalOnce() throws Exception {
+    shouldPayForEachSignalOnceAtAnySpeed(4);
+  }
+
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+  @Tag("long")
+  @ValueSource(longs = {1, 2, 3, 5, 6, 7})
   void shouldPayForEachSignalOnceAtAnySpeed(long seed) throws Exception {
     System.out.println("seed " + seed);
     Random random = new Random(31 * seed + (seed << 40));
@@ -50,6 +56,7 @@ class CancelledSignalsTest extends WorkflowTestBase {
   }
 
   @Test
+  @Tag("long")
   void shouldReplayAgainIfAWaitThatGotASignalIsCancelled() throws Exception {
     RunHandle<String> handle = collect(1, new long[2], pass -> pass == 2);
     assertThat(handle.result(PATIENCE)).isEqualTo("[a, b]");
@@ -57,6 +64,7 @@ class CancelledSignalsTest extends WorkflowTestBase {
   }
 
   @Test
+  @Tag("long")
   void shouldFailIfEveryReplayCancelsIt() throws Exception {
     RunHandle<String> handle = collect(1, new long[2], pass -> pass > 1);
     assertThatThrownBy(() -> handle.result(PATIENCE.multipliedBy(2)))
@@ -77,6 +85,27 @@ class CancelledSignalsTest extends WorkflowTestBase {
   }
 
   @Test
+  @Tag("long")
+  void shouldLetAReplayEndAListenerBeforeItsSignal() throws Exception {
+    RunHandle<String> handle =
+        start(
+            (run, input) -> {
+              ExecutorService pool = closing(Executors.newVirtualThreadPerTaskExecutor());
+              Future<String> stop = pool.submit(() -> run.signal("stop", "stop", String.class));
+              if (passes.incrementAndGet() == 1) {
+                stop.get();
+              }
+              stop.cancel(true);
+              run.approve("approve", Ask.of("Continue?"));
+              return "done";
+            });
+    handle.signal("stop", "now");
+    handle.awaitQuestion("approve", PATIENCE).answer("yes");
+    assertThat(handle.result(PATIENCE)).isEqualTo("done");
+  }
+
+  @Test
+  @Tag("long")
   void shouldKeepASignalWhoseThreadIsCancelledWhileItDecodes() throws Exception {
     // A replay would not cancel the thread again.
     closing(

@@ -432,6 +432,11 @@ final class Invocation {
     return Optional.of(RetryAfter.release(Duration.ofMillis(millis), problem));
   }
 
+  /** Allows one more, even if they are used up. */
+  void allowReplay() {
+    REPLAYS.computeIfPresent(localId(), (id, count) -> Math.min(count, REPLAYS_MAX - 1));
+  }
+
   int replays() {
     return REPLAYS.getOrDefault(localId(), 0);
   }

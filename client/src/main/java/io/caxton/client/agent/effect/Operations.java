@@ -234,7 +234,10 @@ record Operations(Invocation live) {
               + wait.key
               + "', which had received a signal. Give the wait its own timeout, and resume the"
               + " run. If the code has changed, put the change behind run.version";
-      live.scheduler.fail(live.nextReplay(problem).orElseGet(() -> new FinalFailure(problem)));
+      // Without a timeout, the code has probably just ended a listener.
+      if (live.timedJoins.wasSeen) {
+        live.scheduler.fail(live.nextReplay(problem).orElseGet(() -> new FinalFailure(problem)));
+      }
     }
   }
 

@@ -68,6 +68,9 @@ final class TimedJoins {
   /** The handler's thread was in a timed join when a recorded outcome was delivered. */
   private boolean hasTimedJoin;
 
+  /** A sample has found it in one. */
+  boolean wasSeen;
+
   TimedJoins(Invocation live) {
     this.live = live;
   }
@@ -135,6 +138,7 @@ final class TimedJoins {
       movedAt = movedAt < 0 ? position : movedAt;
       expiredAt = hasLeft && expiredAt < 0 ? position : expiredAt;
     }
+    wasSeen |= !next.isEmpty();
     place = next;
     blocker = awaited;
   }

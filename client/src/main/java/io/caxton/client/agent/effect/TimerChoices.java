@@ -98,9 +98,9 @@ final class TimerChoices {
             + " resume asks again. If the code has changed, put the change behind run.version";
     Integer before = DIGESTS.put(live.localId() + "/" + question.key, text.hashCode());
     if (before == null) {
+      live.allowReplay();
       live.replayIfAllowed(question.scope, problem);
-    }
-    if (before == null || before == text.hashCode()) {
+    } else if (before == text.hashCode()) {
       live.root.queue().expected.passed.reject(question.scope, new FinalFailure(problem));
     }
   }
