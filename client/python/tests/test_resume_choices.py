@@ -243,3 +243,27 @@ def test_a_slow_branch_keeps_its_place_after_a_resume(app):
         provider.down.clear()
         handle.resume_sync()
         assert handle.result_sync() == ["model", "pay"]
+
+
+@pytest.mark.long
+async def test_a_preview_explains_a_child_that_began_after_a_failure(app):
+    @app.task(attempts=1)
+    async def quote(run):
+        raise ConnectionError
+
+    @app.task(attempts=1)
+    async def buy(run):
+        limit = asyncio.Semaphore(2)
+
+        async def ask(number):
+            async with limit:
+                await run.call(f"quote-{number}", quote)
+
+        failures = await asyncio.gather(*map(ask, range(3)), return_exceptions=True)
+        raise failures[0]
+
+    async with app.worker():
+        with pytest.raises(RunFailed):
+            await (handle := await buy.submit()).result()
+        reasons = {each.key: each.reason for each in await handle.preview_resume()}
+    assert reasons["quote-2"].startswith("it began after another failure")

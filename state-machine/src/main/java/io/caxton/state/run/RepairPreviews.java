@@ -135,9 +135,12 @@ public final class RepairPreviews {
                       + "', and runs again if the handler reaches it");
       case KEEP_HANDLED ->
           line.setReason(
-              "the handler continued after this failure, as far as '"
-                  + decision.because()
-                  + "'; it is retried if it turns out to end the run and no later call has acted,"
+              (decision.because().equals(entry.getKey())
+                      ? "it began after another failure, so a replay may not reach it"
+                      : "the handler continued after this failure, as far as '"
+                          + decision.because()
+                          + "'")
+                  + "; it is retried if it turns out to end the run and no later call has acted,"
                   + " or with --retry "
                   + entry.getKey());
       case KEEP_ACTED_ON ->
