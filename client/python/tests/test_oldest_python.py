@@ -9,7 +9,14 @@ from conftest import PROJECT
 TOOLS = PROJECT.parents[1] / "target/test-tools/python3.10/bin"
 PYTHON = shutil.which("python3.10", path=TOOLS)
 PACKAGES = ["anyio", "h2", "protobuf", "pytest", "pytest-asyncio", "pytest-timeout"]
-SUITES = ["executor_jobs", "plain_timers", "polled_futures", "timed_completions", "timed_joins"]
+SUITES = [
+    "executor_jobs",
+    "generated_races",
+    "plain_timers",
+    "polled_futures",
+    "timed_completions",
+    "timed_joins",
+]
 
 
 @pytest.mark.long
