@@ -45,5 +45,17 @@ def test_the_default_pool_is_untouched():
         descriptor_pool.Default().FindMessageTypeByName("caxton.v1.NewTask")
 
 
+def test_the_class_of_a_field_outlives_its_messages():
+    """A new process has not used the class in any other way."""
+    program = """
+import gc, weakref
+from caxton._protocol import pb
+field_class = weakref.ref(type(pb.RunItem().awaits))
+gc.collect()
+assert field_class()
+"""
+    subprocess.run([sys.executable, "-c", program], check=True)
+
+
 if __name__ == "__main__":
     (PACKAGE / "descriptors.binpb").write_bytes(compile_protos().SerializeToString())

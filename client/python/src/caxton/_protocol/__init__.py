@@ -1,6 +1,7 @@
 """The gRPC API, loaded into a private pool so that it works with any protobuf runtime."""
 
 import pkgutil
+from collections.abc import Iterable, Iterator
 from functools import cache
 from typing import Any, NamedTuple, TypeAlias
 
@@ -17,7 +18,16 @@ def _load() -> list[Any]:
     return [pool.AddSerializedFile(file.SerializeToString()) for file in files]
 
 
+def _classes(messages: Iterable[Any]) -> Iterator[Any]:
+    for each in messages:
+        yield message_factory.GetMessageClass(each)
+        yield from _classes(each.nested_types)
+
+
 _FILES = _load()
+# Protobuf refers to the class of a field only weakly. A thread that got one while the garbage
+# collector was freeing it would crash the process.
+_CLASSES = [each for file in _FILES for each in _classes(file.message_types_by_name.values())]
 
 
 class _Names:
