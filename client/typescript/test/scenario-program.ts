@@ -106,7 +106,7 @@ define("charge", Job, (run, job) =>
 
 define("reserve", Job, async (run, job) => {
   await run.onCancel("undo", app.remote("pack"), job);
-  await visit(job, "reserved");
+  await run.step("reserve", () => visit(job, "reserved"));
   return run.signal("go");
 });
 

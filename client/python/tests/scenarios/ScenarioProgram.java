@@ -111,7 +111,7 @@ public final class ScenarioProgram {
 
   static Object reserve(DurableRun run, Job job) throws Exception {
     run.onCancel("undo", PACK, job);
-    visit(job, "reserved", "");
+    run.step("reserve", Long.class, () -> visit(job, "reserved", ""));
     return run.signal("go", "go", Long.class);
   }
 

@@ -70,7 +70,7 @@ async def charge(run: Run, job: Job) -> int:
 
 async def reserve(run: Run, job: Job) -> int:
     await run.on_cancel("undo", app.remote("pack"), job)
-    await visit(job, "reserved")
+    await run.step("reserve", visit, job, "reserved")
     return await run.signal("go", returns=int)
 
 

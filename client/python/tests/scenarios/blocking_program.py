@@ -69,7 +69,7 @@ def charge(run: SyncRun, job: Job) -> int:
 
 def reserve(run: SyncRun, job: Job) -> int:
     run.on_cancel("undo", app.remote("pack"), job)
-    visit(job, "reserved")
+    run.step("reserve", visit, job, "reserved")
     return run.signal("go", returns=int)
 
 
