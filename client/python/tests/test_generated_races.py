@@ -219,3 +219,53 @@ def test_a_winner_may_leave_an_operation_pending(app):
         return winner
 
     assert run_twice(app, "handler", buy) == ["ann", "ann"]
+
+
+@pytest.mark.long
+def test_a_failure_that_chose_a_payment_keeps_its_place_if_it_is_slower(app):
+    def buy(run, is_replay):
+        def quote(name):
+            time.sleep(3 * is_replay if name == "ann" else 0.4)
+            raise ValueError(name)
+
+        with futures.ThreadPoolExecutor() as pool:
+            jobs = {pool.submit(quote, name): name for name in ("ann", "bob")}
+            first = jobs[next(futures.as_completed(jobs))]
+            run.effect("pay", lambda _: None)
+        return first
+
+    assert run_twice(app, "handler", buy) == ["ann", "ann"]
+
+
+@pytest.mark.long
+def test_a_cancelled_job_does_not_end_a_wait_for_an_exception_in_a_retry(app):
+    def collect(run, is_replay):
+        def ask(name):
+            time.sleep(0.3 if name == "ann" else 0.8)
+            if name == "ann" and not is_replay:
+                raise ConnectionError
+
+        with futures.ThreadPoolExecutor(2) as pool:
+            jobs = [pool.submit(ask, name) for name in ("ann", "bob", "cy")]
+            assert jobs[2].cancel()
+            # A wait reports a cancelled job only after the pool has dropped it.
+            futures.wait(jobs[2:])
+            done, _ = futures.wait(jobs, return_when=futures.FIRST_EXCEPTION)
+        run.step("next", bool)
+        return len(done)
+
+    assert run_twice(app, "handler", collect) == [2, 3]
+
+
+@pytest.mark.long
+def test_unfinished_jobs_are_in_the_order_of_their_starts(app):
+    def collect(run, _):
+        may_end = threading.Event()
+        with futures.ThreadPoolExecutor(4) as pool:
+            futures.wait([pool.submit(bool) for _ in range(5)])
+            jobs = [pool.submit(bool), *(pool.submit(may_end.wait) for _ in range(3))]
+            _, pending = futures.wait(jobs, return_when=futures.FIRST_COMPLETED)
+            may_end.set()
+        return list(map(jobs.index, pending))
+
+    assert run_twice(app, "handler", collect) == [[1, 2, 3]] * 2

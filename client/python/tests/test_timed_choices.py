@@ -81,6 +81,8 @@ def test_a_loop_whose_job_ends_just_after_its_last_poll_gives_up_again(app, plac
 
         with futures.ThreadPoolExecutor() as pool:
             job = pool.submit(slow)
+            if how == "wait":
+                job.add_done_callback(print)
             for _ in range(2 * IN_A_ROW_MAX):
                 with suppress(futures.TimeoutError):
                     has_result |= bool(
@@ -94,19 +96,16 @@ def test_a_loop_whose_job_ends_just_after_its_last_poll_gives_up_again(app, plac
     assert run_twice(app, place, collect) == [False, False]
 
 
-@pytest.mark.parametrize("how", ["callback", "running"])
-def test_a_loop_that_sees_the_end_otherwise_has_not_given_up(app, how):
+def test_a_loop_that_sees_the_job_stop_running_has_not_given_up(app):
     @app.task
     def collect(run):
-        may_end, ended = threading.Event(), []
+        may_end = threading.Event()
         with futures.ThreadPoolExecutor() as pool:
             job = pool.submit(may_end.wait)
-            if how == "callback":
-                job.add_done_callback(ended.append)
             for _ in range(IN_A_ROW_MAX + 2):
                 futures.wait([job], 0.01)
             may_end.set()
-            while not ended if how == "callback" else job.running():
+            while job.running():
                 time.sleep(0.01)
         run.step("next", bool)
 

@@ -18,7 +18,7 @@ from typing import TYPE_CHECKING, Any
 from caxton._engine import places
 from caxton._engine.function_hooks import wrap_in_place
 from caxton._engine.history import VOID
-from caxton._engine.job_order import RankedSet, by_end, by_start, has_failed, note_look
+from caxton._engine.job_order import RankedSet, by_end, by_start, has_raised, note_look
 from caxton._engine.loop_hooks import Race
 from caxton._engine.markers import record_unordered
 from caxton._engine.thread_hooks import is_started_by_handler, node_branch
@@ -73,12 +73,13 @@ def _wait(
     if is_race and done and (race := _race(result.done | result.not_done)):
         chosen = race(done)
         # A job that had failed may have succeeded in a retry.
-        is_valid = return_when == _base.FIRST_COMPLETED or any(map(has_failed, chosen))
+        is_valid = return_when == _base.FIRST_COMPLETED or any(map(has_raised, chosen))
         done = chosen if is_valid else [*chosen, *done]
     winners = RankedSet(dict.fromkeys(done))
     for each in done:
         note_look(each)
-    return result._make((winners, (result.not_done | result.done) - winners))
+    others = sorted((result.not_done | result.done) - winners, key=by_start)
+    return result._make((winners, RankedSet(others)))
 
 
 class _Order:

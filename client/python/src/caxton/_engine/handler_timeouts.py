@@ -13,11 +13,12 @@ import operator
 import time
 from collections import Counter
 from collections.abc import Callable
+from threading import Thread
 from typing import Any, NamedTuple, Protocol
 
 from caxton._engine.history import VOID, History
 from caxton._engine.invocation import Invocation
-from caxton._engine.job_order import may_have_been_seen, was_seen_done
+from caxton._engine.job_order import was_seen_done
 from caxton._engine.joined_jobs import (
     JoinedJobs,
     first_unfinished,
@@ -120,7 +121,8 @@ class HandlerTimeouts:
             self._unrecorded.pop(None, None)
 
     def _gave_up(self, wait: _Wait, late: list[Any], seconds: float, timers: Timers) -> None:
-        is_unclear = any(map(may_have_been_seen, late))
+        # Nothing shows whether the code has seen the end of a plain thread.
+        is_unclear = any(isinstance(each, Thread) and not each.is_alive() for each in late)
         if is_recorded := not is_unclear and self._is_new() and not timers.is_full():
             record = {**self._describe(wait), "running": names_of(late), "gave_up": True}
             self._open(record, seconds, timers)

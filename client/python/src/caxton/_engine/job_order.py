@@ -8,7 +8,6 @@ import math
 from collections import deque
 from collections.abc import Iterable, Iterator
 from concurrent.futures import Future
-from threading import Thread
 from typing import Any
 
 _ends = itertools.count()
@@ -78,17 +77,8 @@ def was_seen_done(future: object) -> bool:
     return getattr(future, "_caxton_seen", False)
 
 
-def may_have_been_seen(member: object) -> bool:
-    """Nothing shows whether the code has noticed the end of a plain thread, or a callback."""
-    if isinstance(member, Thread):
-        return not member.is_alive()
-    modules = (getattr(each, "__module__", "") for each in getattr(member, "_done_callbacks", ()))
-    has_callback = any(not str(each).startswith("caxton.") for each in modules)
-    return has_callback and isinstance(member, Future) and Future.done(member)
-
-
-def has_failed(future: Any) -> bool:
-    return future._exception is not None or bool(future.cancelled())
+def has_raised(future: Any) -> bool:
+    return future._exception is not None
 
 
 def next_end() -> int:

@@ -8,22 +8,26 @@ import bisect
 import itertools
 import json
 import math
+import operator
 import time
 from collections import defaultdict
 from concurrent.futures import Future
 from typing import Any, NamedTuple
 
 from caxton._engine.blocked import ThreadWatch
+from caxton._engine.divergence import ACTING_KINDS
 from caxton._engine.invocation import Invocation
-from caxton._engine.job_order import has_failed
+from caxton._engine.job_order import has_raised
 from caxton._engine.joined_jobs import JoinedJob, JoinedJobs, job_of
 from caxton._engine.markers import record_unordered
 from caxton._engine.polls import wait_for_job
+from caxton._protocol import pb
 
 _PREFIX = "caxton-timer-race-"
 _ENTRIES_MAX, _ROWS_PER_ENTRY = 1000, 1000
 # A job that had failed and now takes this much longer is probably trying again.
 _FAILING_SECONDS = 2
+_DECISIONS = (*ACTING_KINDS, pb.ENTRY_KIND_QUESTION)
 
 Job = Future[Any]
 
@@ -51,6 +55,9 @@ class JobRaces:
         # The numbers of the reports with each name or key, and of those whose jobs have appeared.
         self._numbers: dict[str, list[int]] = defaultdict(list)
         self._due: list[int] = []
+        self._decisions = [
+            each.key for each in live.history.begun_in("") if each.kind in _DECISIONS
+        ]
         while entry := live.history.entries.get(f"{_PREFIX}{self._entries}"):
             self._entries += 1
             for row in map(_Row._make, json.loads(entry.result)):
@@ -67,7 +74,7 @@ class JobRaces:
         if not (winners := new and self._recorded_winners(members)):
             winners, position = new, self._live.root.queue.last_observed()
             self._unsaved += (
-                _Row(job.name, job.first_key, job.seconds(), has_failed(each), position, number > 0)
+                _Row(job.name, job.first_key, job.seconds(), _failed(each), position, number > 0)
                 for number, (job, each) in enumerate(new.items())
             )
         for job, each in winners.items():
@@ -88,7 +95,9 @@ class JobRaces:
         """The reports that name no member belong to other races, or to code that has changed."""
         while self._jobs.new_marks:
             for number in self._numbers.pop(self._jobs.new_marks.popleft(), ()):
-                bisect.insort(self._due, number, key=lambda each: -each)
+                at = bisect.bisect_left(self._due, -number, key=operator.neg)
+                if self._due[at : at + 1] != [number]:
+                    self._due.insert(at, number)
         for index in reversed(range(len(self._due))):
             rows = self._reports[self._due[index]]
             futures = [found[1] for found in map(self._find, rows) if found]
@@ -111,7 +120,8 @@ class JobRaces:
 
     def _wait_for(self, row: _Row, members: set[Job]) -> tuple[JoinedJob, Job] | None:
         live, activity = self._live, self._live.root.activity
-        end = time.monotonic() + 2 * row.seconds + _FAILING_SECONDS if row.has_failed else math.inf
+        may_skip = row.has_failed and not self._has_decisions_ahead()
+        end = time.monotonic() + 2 * row.seconds + _FAILING_SECONDS if may_skip else math.inf
 
         def is_over() -> bool:
             if not (found := self._find(row)) or found[1] not in members or time.monotonic() > end:
@@ -127,10 +137,17 @@ class JobRaces:
                 activity.watch_thread()
         if not found or found[1] not in members:
             return None
-        if not Future.done(found[1]) or (row.has_failed and not has_failed(found[1])):
+        if not Future.done(found[1]) or (row.has_failed and not _failed(found[1])):
             activity.depends_on_timing = True
             return None
         return found
+
+    def _has_decisions_ahead(self) -> bool:
+        """Whether an earlier pass went on to a call or question that the race may have chosen."""
+        with self._live.lock:
+            while self._decisions and self._live.root.queue.has_begun(self._decisions[-1]):
+                self._decisions.pop()
+            return bool(self._decisions)
 
     def _is_too_late(self, job: JoinedJob, row: _Row) -> bool:
         """That is so if the replay has passed it, or if its operation is new or tries again."""
@@ -142,3 +159,7 @@ class JobRaces:
                 return False
             entry = self._live.history.entries.get(operation.key)
             return bool(operation.superseded or not entry or not 0 < entry.outcome <= row.position)
+
+
+def _failed(job: Job) -> bool:
+    return has_raised(job) or job.cancelled()
