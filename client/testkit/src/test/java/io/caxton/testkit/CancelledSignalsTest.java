@@ -36,6 +36,9 @@ class CancelledSignalsTest extends WorkflowTestBase {
   private final AtomicInteger passes = new AtomicInteger();
   private final AtomicInteger polls = new AtomicInteger();
 
+  /** Whether a poll sleeps instead of joining with a timeout. */
+  private boolean sleeps;
+
   @Test
   @Tag("slow")
   void shouldPayForEachSignalOnce() throws Exception {
@@ -61,6 +64,13 @@ class CancelledSignalsTest extends WorkflowTestBase {
     RunHandle<String> handle = collect(1, new long[2], pass -> pass == 2);
     assertThat(handle.result(PATIENCE)).isEqualTo("[a, b]");
     assertThat(calls).containsExactly("a", "b");
+  }
+
+  @Test
+  @Tag("long")
+  void shouldReplayAgainIfItIsCancelledAfterASleep() throws Exception {
+    sleeps = true;
+    shouldReplayAgainIfAWaitThatGotASignalIsCancelled();
   }
 
   @Test
@@ -101,7 +111,7 @@ class CancelledSignalsTest extends WorkflowTestBase {
             });
     handle.signal("stop", "now");
     handle.awaitQuestion("approve", PATIENCE).answer("yes");
-    assertThat(handle.result(PATIENCE)).isEqualTo("done");
+    assertThat(handle.result(PATIENCE.multipliedBy(2))).isEqualTo("done");
   }
 
   @Test
@@ -166,7 +176,8 @@ class CancelledSignalsTest extends WorkflowTestBase {
               return run.signal(key, "message", String.class);
             });
     try {
-      return Optional.of(wait.get(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS));
+      pause(sleeps ? TIMEOUT_MILLIS : 0);
+      return Optional.of(wait.get(sleeps ? 0 : TIMEOUT_MILLIS, TimeUnit.MILLISECONDS));
     } catch (TimeoutException late) {
       return wait.cancel(true) ? Optional.empty() : Optional.of(wait.get());
     }

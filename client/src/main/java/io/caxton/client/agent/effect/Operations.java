@@ -5,6 +5,8 @@ import io.caxton.client.agent.EffectUnknown;
 import io.caxton.client.agent.FinalFailure;
 import io.caxton.v1.EntryKind;
 import io.caxton.v1.RecordedEffect;
+import java.lang.System.Logger.Level;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -234,9 +236,13 @@ record Operations(Invocation live) {
               + wait.key
               + "', which had received a signal. Give the wait its own timeout, and resume the"
               + " run. If the code has changed, put the change behind run.version";
-      // Without a timeout, the code has probably just ended a listener.
-      if (live.timedJoins.wasSeen) {
-        live.scheduler.fail(live.nextReplay(problem).orElseGet(() -> new FinalFailure(problem)));
+      Optional<RuntimeException> again = live.nextReplay(problem);
+      if (again.isPresent() || live.timedJoins.wasSeen) {
+        live.scheduler.fail(again.orElseGet(() -> new FinalFailure(problem)));
+      } else {
+        // Every replay has done so without a timeout, so the code has probably ended a listener.
+        Invocation.LOG.log(
+            Level.WARNING, "run " + live.history.runId + " continues although " + problem);
       }
     }
   }
