@@ -423,7 +423,12 @@ final class Invocation {
   }
 
   Optional<RuntimeException> nextReplay(String problem) {
-    int count = REPLAYS.merge(localId(), 1, Integer::sum);
+    return nextReplay(problem, "");
+  }
+
+  /** A problem that may be harmless has its own counter, which leaves the others their replays. */
+  Optional<RuntimeException> nextReplay(String problem, String counter) {
+    int count = REPLAYS.merge(counter + localId(), 1, Integer::sum);
     if (count > REPLAYS_MAX) {
       return Optional.empty();
     }

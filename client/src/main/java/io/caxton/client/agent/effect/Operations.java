@@ -236,8 +236,9 @@ record Operations(Invocation live) {
               + wait.key
               + "', which had received a signal. Give the wait its own timeout, and resume the"
               + " run. If the code has changed, put the change behind run.version";
-      Optional<RuntimeException> again = live.nextReplay(problem);
-      if (again.isPresent() || live.timedJoins.wasSeen) {
+      boolean isTimeout = live.timedJoins.wasSeen;
+      Optional<RuntimeException> again = live.nextReplay(problem, isTimeout ? "" : "cancelled/");
+      if (again.isPresent() || isTimeout) {
         live.scheduler.fail(again.orElseGet(() -> new FinalFailure(problem)));
       } else {
         // Every replay has done so without a timeout, so the code has probably ended a listener.
