@@ -58,19 +58,14 @@ class CancelledSignalsTest extends WorkflowTestBase {
     assertThat(calls).containsExactly("a", "b");
   }
 
-  @Test
+  @ParameterizedTest
   @Tag("long")
-  void shouldReplayAgainIfAWaitThatGotASignalIsCancelled() throws Exception {
+  @ValueSource(booleans = {false, true})
+  void shouldReplayAgainIfAWaitThatGotASignalIsCancelled(boolean sleeps) throws Exception {
+    this.sleeps = sleeps;
     RunHandle<String> handle = collect(1, new long[2], pass -> pass == 2);
     assertThat(handle.result(PATIENCE)).isEqualTo("[a, b]");
     assertThat(calls).containsExactly("a", "b");
-  }
-
-  @Test
-  @Tag("long")
-  void shouldReplayAgainIfItIsCancelledAfterASleep() throws Exception {
-    sleeps = true;
-    shouldReplayAgainIfAWaitThatGotASignalIsCancelled();
   }
 
   @Test
