@@ -1,8 +1,10 @@
 // Handlers use plain timers as deadlines for their operations.
 import assert from "node:assert/strict";
+import { mock } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Run } from "caxton-sdk";
 import pTimeout from "p-timeout";
+import { Journal } from "../dist/engine/journal.js";
 import { cases, gate, replay } from "./serving.js";
 
 cases(0, {
@@ -78,6 +80,31 @@ cases(0, {
       return run.signal("again", { name: "x" });
     });
     assert.equal(result, 7);
+  },
+
+  async "an effect in a step waits until the timer that led to the step is recorded"({ call }) {
+    const events: string[] = [];
+    const send = Reflect.get(Journal.prototype, "sendInOrder");
+    const slow = mock.method(
+      Journal.prototype,
+      "sendInOrder",
+      async function (this: Journal, items: Parameters<typeof send>[0]) {
+        if (items.some(({ key }) => key === "caxton-timer-1")) {
+          await sleep(500);
+          events.push("timer");
+        }
+        return send.call(this, items);
+      },
+    );
+    const paid = gate();
+    const pay = (run: Run) => run.effect("pay", () => events.push("pay")).then(paid.open);
+    await call((run) =>
+      Promise.all([
+        run.step("sibling", () => paid.opened),
+        sleep(20).then(() => run.step("tool", () => pay(run))),
+      ]),
+    ).finally(() => slow.mock.restore());
+    assert.deepEqual(events, ["timer", "pay"]);
   },
 
   async "a step ends beside thousands of timers"({ call }) {

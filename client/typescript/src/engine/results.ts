@@ -109,8 +109,11 @@ export async function write(
   scheduler.writes++;
   if (!journal.held.done) scheduler.advance();
   try {
-    const marker = operation.scope.timers?.written;
-    if (marker?.done === false && !item.end) await marker.wait(Infinity, scheduler.closed);
+    // A timer of an enclosing scope may have decided the arguments of this operation's step.
+    for (let each: Operation | undefined = operation; each && !item.end; each = each.scope.owner) {
+      const marker = each.scope.timers?.written;
+      if (marker?.done === false) await marker.wait(Infinity, scheduler.closed);
+    }
     // A replay skips a recorded operation, so what it said must be durable.
     const result = await (item.begin
       ? journal.send(item)
