@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
 import { App, QuotaExceeded } from "caxton-sdk";
 import { testServer } from "caxton-sdk/testing";
+import { gate } from "./serving.js";
 
 test("a full fleet rejects new runs and finishes its own", async (t) => {
   const server = await testServer(t);
@@ -26,3 +28,33 @@ test("a full fleet rejects new runs and finishes its own", async (t) => {
   await server.serve(app);
   assert.deepEqual(await handle.result(), [0, 1, 2]);
 });
+
+for (const cachedRuns of [0, 1000])
+  test(
+    `a timer's record overtakes children that wait for a quota, with ${cachedRuns} cached runs`,
+    { timeout: 60_000 },
+    async (t) => {
+      const server = await testServer(t);
+      await server.http("quotas/set", { waiting_tasks: 1 });
+      const [app, children] = [new App(server.client()), new App(server.client())];
+      const child = children.task("child", (_, n: number) => n);
+      const calls: string[] = [];
+      const paid = gate();
+      const parent = app.task("parent", { attempts: 1 }, (run) => {
+        const agent = async () => {
+          await run.step("model", () => calls.push("model"));
+          return run.effect("pay", () => calls.push("pay")).finally(paid.open);
+        };
+        return Promise.all([
+          ...[0, 1, 2].map((n) => run.call(`c${n}`, child, n)),
+          sleep(100).then(() => run.step("agent", agent)),
+        ]);
+      });
+      const handle = await parent.submit();
+      await server.serve(app, { cachedRuns });
+      await paid.opened;
+      await server.serve(children);
+      assert.deepEqual(await handle.result(), [0, 1, 2, 2]);
+      assert.deepEqual(calls, ["model", "pay"]);
+    },
+  );

@@ -34,6 +34,8 @@ export class Exchange {
   readonly watched = new Map<Operation, number>();
   readonly #lazy = new Set<Operation>();
   readonly #queued: { item: Item; written: Latch }[] = [];
+  /** The queued items that may overtake those which a quota holds back. */
+  readonly #urgent = new Map<Item, Latch>();
 
   constructor(
     private readonly journal: Journal,
@@ -46,9 +48,19 @@ export class Exchange {
     if (promised) this.promised = this.written;
   }
 
+  /** For a value on which running calls wait. The latch is set when this item has been written. */
+  queueUrgent(item: Item): Latch {
+    const written = new Latch();
+    this.queue(item);
+    this.#urgent.set(item, written);
+    this.written!.onDone(() => written.set());
+    return written;
+  }
+
   /** Call this only between requests. */
   discard(): void {
     for (const { written } of this.#queued.splice(0)) written.set();
+    this.#urgent.clear();
   }
 
   isQueued(key: string): boolean {
@@ -57,7 +69,7 @@ export class Exchange {
 
   hasItems(): boolean {
     if (this.stall && this.stall.end <= now()) this.stall = undefined;
-    return this.#queued.length > 0 && !this.stall;
+    return (this.stall ? this.#urgent.size : this.#queued.length) > 0;
   }
 
   watch(operation: Operation, change: 1 | -1): void {
@@ -75,6 +87,7 @@ export class Exchange {
 
   /** Returns whether the run is now suspended. A single item also carries the wait. */
   async send(listed: boolean, suspend?: Init<pb.Suspend>): Promise<boolean> {
+    if (this.stall && this.#urgent.size) return this.#overtake().then(() => false);
     const count = this.stall ? 0 : batchSize(this.#queued);
     const items = this.#queued.slice(0, count).map(({ item }) => item);
     const [first] = items;
@@ -122,12 +135,30 @@ export class Exchange {
     this.through = Math.max(this.through, outcomes.through);
     this.stale ||= outcomes.entries.length > 0;
     if (outcomes.unblocked) this.unblock();
-    for (const each of done) each.written.set();
+    for (const { item, written } of done) {
+      this.#urgent.delete(item);
+      written.set();
+    }
   }
 
   unblock(): void {
     this.unblocked.set();
     this.unblocked = new Latch();
+  }
+
+  /** The items stay queued, because writing a value again is harmless and a quota may reject it. */
+  async #overtake(): Promise<void> {
+    const urgent = [...this.#urgent];
+    this.#urgent.clear();
+    this.stale = true;
+    try {
+      for (const [item, written] of urgent) {
+        await this.journal.send(item);
+        written.set();
+      }
+    } catch (error) {
+      if (!(error instanceof QuotaExceeded)) throw error;
+    }
   }
 
   /** Omits the sleeps that cannot end first. */

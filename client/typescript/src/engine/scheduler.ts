@@ -67,9 +67,9 @@ export class Scheduler {
       advance: () => this.advance(scope),
       write: (item) => {
         if (this.journal.olderCluster || scope.returned) return undefined;
-        this.exchange.queue(item);
+        const written = this.exchange.queueUrgent(item);
         this.advance();
-        return this.exchange.written;
+        return written;
       },
     }));
   }

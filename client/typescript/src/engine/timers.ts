@@ -217,12 +217,13 @@ export class Timers {
       return;
     }
     const key = this.prefix + PREFIX + ++this.#markers;
-    this.written = this.engine.write({
+    const written = this.engine.write({
       key,
       step: { value: true, result: Buffer.from(JSON.stringify(this.#next)) },
       // The entry counts as nested, so no replay waits for the handler to begin it.
       origin: { turn: 1, scopeLength: this.prefix.length + PREFIX.length },
     });
+    if (written) this.written = written;
   }
 }
 
