@@ -9,6 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 import anyio
 import pytest
 from replays import Gate, replay
+from waiting import until_async
 
 from caxton import EffectFailed, RetryAfter, Run, SyncRun
 
@@ -241,6 +242,52 @@ async def test_a_long_polling_loop_has_the_same_length_in_a_replay(app, deadline
     async with app.worker():
         await poll.call()
     assert counts[0] == counts[1] >= 30
+
+
+@pytest.mark.parametrize("blocking", [False, True])
+@pytest.mark.parametrize("depth", [1, 2])
+async def test_a_polling_loop_gives_up_again_if_its_step_has_paid(app, depth, blocking):
+    paid, passes, has_paid = [], [], threading.Event()
+
+    @app.task(backoff=0)
+    async def buy(run: Run):
+        passes.append(run.attempt)
+        quote = asyncio.create_task(run.signal("quote"))
+        for _ in range(30):
+            if quote.done():
+                break
+            await asyncio.sleep(0.01)
+        offer = "quoted" if quote.done() else "fallback"
+
+        def pay():
+            run.sync.effect(f"pay-{offer}", lambda _: paid.append(offer))
+
+        def tool():
+            run.sync.step("inner", pay) if depth == 2 else pay()
+            interrupt()
+
+        async def async_tool():
+            if depth == 2:
+                await run.step("inner", pay)
+            else:
+                await run.effect(f"pay-{offer}", lambda _: paid.append(offer))
+            interrupt()
+
+        def interrupt():
+            if len(passes) == 1:
+                has_paid.set()
+                raise RetryAfter(1)
+
+        await run.step("tool", tool if blocking else async_tool)
+        return offer
+
+    handle = await buy.submit()
+    async with app.worker():
+        await until_async(has_paid.is_set)
+        await handle.signal("quote", 1)
+        assert await handle.result() == "fallback"
+    assert paid == ["fallback"]
+    assert len(passes) == 2
 
 
 async def test_a_step_that_reported_a_withdrawn_timeout_is_not_expected_again(app):

@@ -385,6 +385,7 @@ class Invocation:
                     raise self.fail(rejection) from None
                 if scope.activity.detours:
                     scope.activity.detours.began(key)
+                scope.note_for_ticks(key)
                 if self.observer:
                     self.observer.began(operation, arguments)
                 return operation

@@ -24,12 +24,16 @@ class Ticks:
         self, history: History, prefix: str, activity: Activity, write: Callable[[Message], object]
     ) -> None:
         self._history, self._prefix, self._activity, self._write = history, prefix, activity, write
-        entries = {int(e.key[len(prefix) :].split("-")[0]): e for e in history.begun_in(prefix)}
-        self._keys = {position: entry.key for position, entry in entries.items()}
-        self._recorded = {at: deque(entry.result.decode().split()) for at, entry in entries.items()}
+        self._positions: dict[str, int] = {}
+        self._recorded: dict[int, deque[str]] = {}
+        for entry in history.begun_in(prefix):
+            at = self._positions[entry.key] = int(entry.key[len(prefix) :].split("-")[0])
+            self._recorded.setdefault(at, deque()).extend(entry.result.decode().split())
         self._names = {name for names in self._recorded.values() for name in names}
         self._pending: dict[str, asyncio.Future[None]] = {}
         self._ended: list[str] = []
+        # The operations that began after one of those timers.
+        self._followers: set[str] = set()
         self._full = False
 
     def started(self, detour: Detour) -> None:
@@ -43,7 +47,9 @@ class Ticks:
             future.add_done_callback(end)
 
     def ended(self, detour: Detour) -> None:
-        if len(self._ended) < _TIMERS_MAX and len(self._keys) < _ENTRIES_MAX:
+        if detour.name in self._names:
+            return
+        if len(self._ended) < _TIMERS_MAX and len(self._positions) < _ENTRIES_MAX:
             self._ended.append(detour.name)
         elif not self._full:
             self._full = True
@@ -58,16 +64,28 @@ class Ticks:
         self._activity.wake_task(future)
         return True
 
+    def began(self, key: str) -> None:
+        if self._ended:
+            self._followers.add(key)
+
+    def record_before(self, key: str, position: int) -> None:
+        """A step has no entry until it ends, so only its timers can lead a replay back to it."""
+        if key in self._followers:
+            self.record(position)
+
     def record(self, position: int) -> None:
-        """Call this when the outcome after `position` is delivered."""
-        if self._ended and position not in self._keys:
-            keys = (f"{self._prefix}{position}-t{n}" for n in itertools.count(1))
-            key = self._keys[position] = next(k for k in keys if k not in self._history.entries)
-            # The entry counts as nested, so no replay waits for the code to begin it.
-            origin = pb.Origin(turn=1, scope_length=len(self._prefix))
-            step = {"value": True, "result": " ".join(self._ended).encode()}
-            self._write(pb.RunItem(key=key, origin=origin, step=step))
+        """Call this at the latest when the outcome after `position` is delivered."""
+        if not self._ended:
+            return
+        keys = (f"{self._prefix}{position}-t{n}" for n in itertools.count(1))
+        key = next(k for k in keys if k not in self._history.entries and k not in self._positions)
+        self._positions[key] = position
+        # The entry counts as nested, so no replay waits for the code to begin it.
+        origin = pb.Origin(turn=1, scope_length=len(self._prefix))
+        step = {"value": True, "result": " ".join(self._ended).encode()}
+        self._write(pb.RunItem(key=key, origin=origin, step=step))
         self._ended.clear()
+        self._followers.clear()
 
     def since(self, turn: int) -> list[str]:
-        return [key for position, key in self._keys.items() if position >= turn]
+        return [key for key, position in self._positions.items() if position >= turn]
