@@ -58,3 +58,37 @@ for (const cachedRuns of [0, 1000])
       assert.deepEqual(calls, ["model", "pay"]);
     },
   );
+
+test("a step's next try replays a timer that overtook a child", { timeout: 60_000 }, async (t) => {
+  const server = await testServer(t);
+  await server.http("quotas/set", { waiting_tasks: 1 });
+  const [app, children] = [new App(server.client()), new App(server.client())];
+  const child = children.task("child", (_, n: number) => n);
+  const paid: string[] = [];
+  const [decided, bought] = [gate(), gate()];
+  let tries = 0;
+  const parent = app.task("parent", { attempts: 1 }, (run) => {
+    const buy = async () => {
+      const isFirst = ++tries === 1;
+      const quote = run.effect("quote", () => decided.opened.then(() => "quoted"));
+      const offer = await Promise.race([quote, sleep(500, "fallback")]);
+      await run.step("tool", async () => {
+        await run.effect(`pay-${offer}`, () => paid.push(offer));
+        decided.open();
+        if (isFirst) await gate().opened;
+        bought.open();
+      });
+    };
+    return Promise.all([
+      run.step("buy", buy, { timeout: "3s" }),
+      ...[0, 1, 2].map((n) => run.call(`c${n}`, child, n)),
+    ]);
+  });
+  const handle = await parent.submit();
+  await server.serve(app);
+  await bought.opened;
+  await server.serve(children);
+  await handle.result();
+  assert.deepEqual(paid, ["fallback"]);
+  assert.ok(tries > 1);
+});

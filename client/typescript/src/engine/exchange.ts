@@ -154,6 +154,8 @@ export class Exchange {
     try {
       for (const [item, written] of urgent) {
         await this.journal.send(item);
+        // The next try of a step looks for its timers in the history.
+        this.learn((await this.journal.read([item.key!]))[0]!);
         written.set();
       }
     } catch (error) {
