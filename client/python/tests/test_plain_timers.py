@@ -9,7 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 import anyio
 import pytest
 from replays import Gate, replay
-from waiting import until_async
+from waiting import until, until_async
 
 from caxton import EffectFailed, RetryAfter, Run, SyncRun
 
@@ -288,6 +288,54 @@ async def test_a_polling_loop_gives_up_again_if_its_step_has_paid(app, depth, bl
         assert await handle.result() == "fallback"
     assert paid == ["fallback"]
     assert len(passes) == 2
+
+
+async def test_the_record_of_a_polling_loop_does_not_wait_for_a_blocked_loop(app):
+    blocked, paid = threading.Event(), threading.Event()
+
+    @app.task
+    async def buy(run: Run):
+        def tool():
+            blocked.wait()
+            run.sync.effect("pay", lambda _: paid.set())
+
+        quote = asyncio.create_task(run.signal("quote"))
+        for _ in range(30):
+            await asyncio.sleep(0.01)
+        step = asyncio.create_task(run.step("tool", tool))
+        await asyncio.sleep(0.1)
+        blocked.set()
+        until(paid.is_set, "the payment", timeout=20)
+        quote.cancel()
+        await step
+
+    async with app.worker():
+        await buy.options(attempts=1).call()
+
+
+async def test_a_polling_loop_that_starts_steps_has_the_same_length_in_a_replay(app):
+    counts, enough = [], asyncio.Event()
+
+    @app.task
+    async def poll(run: Run):
+        async def tool():
+            await run.step("inner", int)
+            await enough.wait()
+
+        steps, count = [asyncio.create_task(run.step("slow", enough.wait))], 0
+        while not any(each.done() for each in steps):
+            await asyncio.sleep(0.02)
+            if 20 < (count := count + 1) < 33:
+                steps.append(asyncio.create_task(run.step(f"tool-{count}", tool)))
+            elif count == 40:
+                enough.set()
+        await asyncio.gather(*steps)
+        counts.append(count)
+        replay(run)
+
+    async with app.worker():
+        await poll.call()
+    assert counts[0] == counts[1] >= 40
 
 
 async def test_a_step_that_reported_a_withdrawn_timeout_is_not_expected_again(app):

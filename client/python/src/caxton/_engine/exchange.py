@@ -38,6 +38,8 @@ class Exchange:
         self.through = 0
         # Set when everything that was queued so far has been written.
         self.written: Promise[None] | None = None
+        # The last write for which a running step waits, even while the handler blocks its loop.
+        self.urgent: Promise[None] | None = None
         # The error and the time of the next try, while a quota rejects the first queued item.
         self.stall: tuple[str, float] | None = None
         # Set, and replaced, when items that waited for a budget or a person may succeed.

@@ -385,11 +385,22 @@ class Invocation:
                     raise self.fail(rejection) from None
                 if scope.activity.detours:
                     scope.activity.detours.began(key)
-                scope.note_for_ticks(key)
+                self._follow_ticks(operation)
                 if self.observer:
                     self.observer.began(operation, arguments)
                 return operation
         raise self.fail(FinalFailure(f"key '{key}' {problem}"))
+
+    def _follow_ticks(self, operation: Operation) -> None:
+        """A step has no entry until it ends, so only its timers can lead a replay back to it."""
+        scope, exchange = operation.scope, self.scheduler.exchange
+        if scope.ticks:
+            scope.ticks.began(operation.key)
+        while step := scope.owner:
+            scope = step.scope
+            if scope.ticks and scope.ticks.precede(step.key):
+                scope.ticks.record(scope.queue.position)
+                exchange.urgent = exchange.written
 
     def open(self, scope: Scope, key: str, kind: int) -> Operation:
         if scope.returned and not self.ended.done:

@@ -269,7 +269,8 @@ class Scheduler:
             return
         if exchange.stall:
             self._wake_in(exchange.stall[1] - time.monotonic())
-        if has_items and not is_stuck and self.root.activity.active_for() == math.inf:
+        can_delay = not is_stuck and (not exchange.urgent or exchange.urgent.done)
+        if has_items and can_delay and self.root.activity.active_for() == math.inf:
             return  # The handler may start more in this turn.
         suspend, pin = (None, Pin.NOTHING) if stalls or failed or self.holds else self._terms()
         if (

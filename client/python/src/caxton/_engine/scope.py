@@ -140,16 +140,6 @@ class Scope(KeySpace):
         if self.owner:
             self.owner.scope.note_wait()
 
-    def note_for_ticks(self, key: str) -> None:
-        """Queues the timers that led to the enclosing steps, ahead of the operation `key`."""
-        if self.ticks:
-            self.ticks.began(key)
-        owner = self.owner
-        while owner:
-            if owner.scope.ticks:
-                owner.scope.ticks.record_before(owner.key, owner.scope.queue.position)
-            owner = owner.scope.owner
-
     def wake_all(self) -> None:
         for waiter in list(self.waiters):
             waiter.wake()

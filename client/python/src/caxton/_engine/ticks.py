@@ -68,10 +68,8 @@ class Ticks:
         if self._ended:
             self._followers.add(key)
 
-    def record_before(self, key: str, position: int) -> None:
-        """A step has no entry until it ends, so only its timers can lead a replay back to it."""
-        if key in self._followers:
-            self.record(position)
+    def precede(self, key: str) -> bool:
+        return key in self._followers
 
     def record(self, position: int) -> None:
         """Call this at the latest when the outcome after `position` is delivered."""
