@@ -290,6 +290,46 @@ async def test_a_polling_loop_gives_up_again_if_its_step_has_paid(app, depth, bl
     assert len(passes) == 2
 
 
+async def test_a_polling_loop_is_recorded_again_after_a_heartbeat_was_removed(app):
+    paid, passes, halfway = [], [], asyncio.Event()
+
+    @app.task(backoff=0)
+    async def buy(run: Run):
+        async def beat():
+            while len(passes) == 1:
+                await asyncio.sleep(0.02)
+
+        async def poll():
+            for count in range(80):
+                if quote.done():
+                    return "quoted"
+                if count == 50:
+                    halfway.set()
+                await asyncio.sleep(0.02)
+            return "fallback"
+
+        passes.append(run.attempt)
+        quote = asyncio.create_task(run.signal("quote"))
+        polling, _ = asyncio.create_task(poll()), asyncio.create_task(beat())
+        await run.step("slow", halfway.wait)
+        replay(run)
+        offer = await polling
+
+        async def tool():
+            await run.effect("pay", lambda _: paid.append(offer))
+
+        await run.step(f"tool-{offer}", tool)
+        if len(passes) == 2:
+            raise RetryAfter(1)
+
+    handle = await buy.submit()
+    async with app.worker():
+        await until_async(lambda: paid)
+        await handle.signal("quote", 1)
+        await handle.result()
+    assert paid == ["fallback"]
+
+
 async def test_the_record_of_a_polling_loop_does_not_wait_for_a_blocked_loop(app):
     blocked, paid = threading.Event(), threading.Event()
 

@@ -25,10 +25,12 @@ class Ticks:
     ) -> None:
         self._history, self._prefix, self._activity, self._write = history, prefix, activity, write
         self._positions: dict[str, int] = {}
-        self._recorded: dict[int, deque[str]] = {}
+        names_at: dict[int, list[str]] = {}
         for entry in history.begun_in(prefix):
             at = self._positions[entry.key] = int(entry.key[len(prefix) :].split("-")[0])
-            self._recorded.setdefault(at, deque()).extend(entry.result.decode().split())
+            names_at.setdefault(at, []).extend(entry.result.decode().split())
+        # A timer that ended by itself in a replay is recorded again.
+        self._recorded = {at: deque(dict.fromkeys(names)) for at, names in names_at.items()}
         self._names = {name for names in self._recorded.values() for name in names}
         self._pending: dict[str, asyncio.Future[None]] = {}
         self._ended: list[str] = []
@@ -47,8 +49,6 @@ class Ticks:
             future.add_done_callback(end)
 
     def ended(self, detour: Detour) -> None:
-        if detour.name in self._names:
-            return
         if len(self._ended) < _TIMERS_MAX and len(self._positions) < _ENTRIES_MAX:
             self._ended.append(detour.name)
         elif not self._full:
