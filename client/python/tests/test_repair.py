@@ -134,6 +134,35 @@ def test_children_are_resumed_in_any_order(app, queues):
     assert reports == ["alert", "failed", "paid"]
 
 
+def test_a_timer_that_followed_the_repaired_failure_causes_no_further_replays(app):
+    provider, passes = Provider("card"), []
+
+    @app.task
+    async def job(run: Run):
+        passes.append(run.attempt)
+        permit = asyncio.Semaphore(1)
+
+        async def pay():
+            async with permit:
+                await provider(run, "card")
+
+        async def pause():
+            async with permit:
+                await asyncio.sleep(0.003)
+
+        for result in await asyncio.gather(pay(), pause(), return_exceptions=True):
+            if result:
+                raise result
+
+    with app.worker():
+        handle = failed(job.submit_sync())
+        provider.down.clear()
+        handle.resume_sync()
+        handle.result_sync(90)
+    assert provider.calls == ["card"]
+    assert len(passes) == 2
+
+
 def test_a_child_whose_failure_was_handled_stays_dead(app):
     provider = Provider("pay")
 

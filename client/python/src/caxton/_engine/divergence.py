@@ -193,6 +193,8 @@ class DivergenceGuard:
         problem = f"the handler reached '{key}' too late to observe it in its recorded order"
         if scope.queue.is_hopeless(key):
             problem += ", because a limiter now admits fewer operations"
+        elif "caxton-timer-" in key and self._history.has_lost_cause(key):
+            problem += ", because the outcome that led to it has been replaced"
         else:
             self.replay_again(scope, problem)
         scope.queue.overtaken.clear()

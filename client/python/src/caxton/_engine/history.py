@@ -128,6 +128,11 @@ class History:
             for entry in self.begun_in(key + "/")
         )
 
+    def has_lost_cause(self, key: str) -> bool:
+        """Whether it followed a failure that a resume has retried. A timer then keeps its turn."""
+        cause = self.entries[key].origin.turn - 1
+        return cause > 0 and all(each.outcome != cause for each in self.entries.values())
+
     def has_unreached(self, prefix: str, ignored: set[str]) -> bool:
         """Whether the entries without a turn show that an earlier pass got further."""
         return any(
