@@ -94,6 +94,30 @@ async def test_an_effect_inside_a_losing_step_finishes(app, cancel):
     assert [each.state for each in await handle.history() if each.key == "loser/pay"] == ["done"]
 
 
+async def test_a_loser_that_has_returned_is_recorded_although_the_handler_fails(app):
+    calls, decided, returned = [], asyncio.Event(), asyncio.Event()
+
+    @app.task(backoff=0)
+    async def race(run: Run):
+        async def search():
+            calls.append("search")
+            await decided.wait()
+            await run.start_sleep("later", 3600)
+            returned.set()
+
+        loser = await run.start_step("loser", search)
+        await run.any("first", loser, await run.start_sleep("limit", 0.05))
+        decided.set()
+        if run.attempt == 1:
+            await returned.wait()
+            raise ConnectionError
+        await loser
+
+    async with app.worker():
+        await race.call()
+    assert calls == ["search"]
+
+
 def test_postponed_steps_keep_their_delay_and_count_through_replays(app, caxton_server):
     body, calls = failing(*[caxton.RetryAfter(3600)] * 9)
 

@@ -58,6 +58,25 @@ cases(0, {
     assert.equal((await handle.history()).find(({ key }) => key === "s/pay")?.state, "done");
   },
 
+  async "a loser that has returned is recorded although the handler fails"({ call }) {
+    const [decided, returned] = [gate(), gate()];
+    let calls = 0;
+    await call(async (run) => {
+      const loser = await run.startStep("loser", async () => {
+        calls++;
+        await decided.opened;
+        await run.startSleep("later", "1h");
+        setImmediate(returned.open);
+      });
+      await run.any("race", [loser, await run.startSleep("limit", 50)]);
+      decided.open();
+      if (run.attempt > 1) return loser.result();
+      await returned.opened;
+      throw new Error("flaky");
+    });
+    assert.equal(calls, 1);
+  },
+
   async "one attempt allows no repeat beside a sibling"({ call }) {
     const pay = failing(new TimeoutError());
     const once = call(

@@ -208,9 +208,14 @@ function inside(
     await live.finish(scope);
     throw error;
   };
+  const returned = (value: unknown) => {
+    // Only writes remain, so the end of the handler must not drop this result.
+    if (!scope.used || !scope.running.size) scope.owner!.racing = false;
+    return live.finish(scope)?.then(() => value) ?? value;
+  };
   try {
     return Promise.resolve(live.guard ? live.guard(scope.owner!.key, call) : call()).then(
-      (value) => live.finish(scope)?.then(() => value) ?? value,
+      returned,
       threw,
     );
   } catch (error) {

@@ -242,6 +242,9 @@ async def _inside(
         try:
             result = await invoke(function, *args, on_job=canceller.add_job, before=check_lease)
             scope.succeeded = not scope.closed
+            if not scope.running:
+                # Only writes remain, so the end of the handler must not drop this result.
+                scope.owner.racing = False
             return result
         except HandlerExit:
             scope.incomplete = True

@@ -148,6 +148,40 @@ class WorkflowWaitsTest extends WorkflowTestBase {
   }
 
   @Test
+  void shouldRecordALoserThatHasReturnedAlthoughTheHandlerFails() throws Exception {
+    CompletableFuture<Thread> returning = new CompletableFuture<>();
+    AtomicInteger passes = new AtomicInteger();
+    RunHandle<String> handle =
+        start(
+            (run, input) -> {
+              Pending<String> loser =
+                  run.startStep(
+                      "loser",
+                      String.class,
+                      () -> {
+                        String found = note(gate.join());
+                        run.startSleep("later", Duration.ofHours(1));
+                        returning.complete(Thread.currentThread());
+                        return found;
+                      });
+              run.any("race", loser, run.startSleep("limit", Duration.ofMillis(50)));
+              gate.complete("found");
+              if (passes.incrementAndGet() > 1) {
+                return loser.get();
+              }
+              // The step's thread waits for the write of its sleep, which takes only a moment.
+              Thread step = returning.join();
+              while (List.of(Thread.State.RUNNABLE, Thread.State.BLOCKED)
+                  .contains(step.getState())) {
+                Thread.onSpinWait();
+              }
+              throw new IllegalStateException("flaky");
+            });
+    assertThat(handle.result(PATIENCE)).isEqualTo("found");
+    assertThat(calls).hasSize(1);
+  }
+
+  @Test
   void shouldLetALocalCallWinAndCancelTheLosers() throws Exception {
     RunHandle<String> handle =
         start(

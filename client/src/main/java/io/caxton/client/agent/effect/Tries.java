@@ -270,11 +270,19 @@ final class Tries {
     }
     ThreadScope before = new ThreadScope(scope, true, false).bind();
     try {
-      return new QuotaWait(scope)
-          .during(
-              live.guardedState
-                  .<Callable<T>>map(state -> () -> state.around(operation, code))
-                  .orElse(code));
+      T result =
+          new QuotaWait(scope)
+              .during(
+                  live.guardedState
+                      .<Callable<T>>map(state -> () -> state.around(operation, code))
+                      .orElse(code));
+      synchronized (live.lock) {
+        if (scope.running.isEmpty() && scope.callbacks.isEmpty()) {
+          // Only writes remain, so the end of the handler must not drop this result.
+          operation.racing = false;
+        }
+      }
+      return result;
     } finally {
       synchronized (live.lock) {
         live.interrupted();
