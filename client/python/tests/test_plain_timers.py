@@ -330,6 +330,51 @@ async def test_a_polling_loop_is_recorded_again_after_a_heartbeat_was_removed(ap
     assert paid == ["fallback"]
 
 
+async def test_a_polling_loop_survives_a_replay_that_was_held_up(app, monkeypatch):
+    # As in a long run, no timer gets an entry of its own.
+    monkeypatch.setattr("caxton._engine.detours._RECORDED_MAX", 0)
+    paid, passes, waiting = [], [], asyncio.Event()
+    permit = asyncio.Semaphore(1)
+
+    @app.task(backoff=0)
+    async def buy(run: Run):
+        async def poll():
+            for _ in range(80):
+                if quote.done():
+                    return "quoted"
+                await asyncio.sleep(0.02)
+            return "fallback"
+
+        async def other():
+            await run.step("warm", asyncio.sleep, 0.6)
+            if len(passes) == 2:
+                waiting.set()
+            async with permit:
+                await run.step("next", int)
+
+        async def tool():
+            await run.effect("pay", lambda _: paid.append(offer))
+            if len(passes) == 1:
+                await permit.acquire()
+                raise RetryAfter(0)
+            if len(passes) == 2:
+                await handle.signal("quote", 1)
+                raise RetryAfter(0)
+
+        passes.append(run.attempt)
+        quote = asyncio.create_task(run.signal("quote"))
+        offer, _ = await asyncio.gather(poll(), other())
+        await run.step(f"tool-{offer}", tool)
+
+    handle = await buy.submit()
+    async with app.worker():
+        await waiting.wait()
+        await asyncio.sleep(0.25)
+        permit.release()
+        await handle.result()
+    assert paid == ["fallback"]
+
+
 async def test_the_record_of_a_polling_loop_does_not_wait_for_a_blocked_loop(app):
     blocked, paid = threading.Event(), threading.Event()
 

@@ -25,12 +25,11 @@ class Ticks:
     ) -> None:
         self._history, self._prefix, self._activity, self._write = history, prefix, activity, write
         self._positions: dict[str, int] = {}
-        names_at: dict[int, list[str]] = {}
+        self._recorded: dict[int, deque[str]] = {}
         for entry in history.begun_in(prefix):
             at = self._positions[entry.key] = int(entry.key[len(prefix) :].split("-")[0])
-            names_at.setdefault(at, []).extend(entry.result.decode().split())
-        # A timer that ended by itself in a replay is recorded again.
-        self._recorded = {at: deque(dict.fromkeys(names)) for at, names in names_at.items()}
+            self._recorded.setdefault(at, deque()).extend(entry.result.decode().split())
+        # The recorded timers that have yet to be replayed.
         self._names = {name for names in self._recorded.values() for name in names}
         self._pending: dict[str, asyncio.Future[None]] = {}
         self._ended: list[str] = []
@@ -58,9 +57,12 @@ class Ticks:
     def replay_next(self, position: int) -> bool:
         """Ends the next timer that ended after this outcome, and returns whether there was one."""
         names = self._recorded.get(position)
+        # A timer that ended by itself in an earlier replay has been recorded twice.
+        while names and names[0] not in self._names:
+            names.popleft()
         if not names or not (future := self._pending.pop(names[0], None)):
             return False
-        names.popleft()
+        self._names.remove(names.popleft())
         self._activity.wake_task(future)
         return True
 
