@@ -118,6 +118,24 @@ async def test_a_loser_that_has_returned_is_recorded_although_the_handler_fails(
     assert calls == ["search"]
 
 
+async def test_a_loser_whose_try_returns_after_its_timeout_is_still_stopped(app):
+    returned = asyncio.Event()
+
+    async def search():
+        try:
+            await asyncio.Event().wait()
+        except asyncio.CancelledError:
+            returned.set()
+
+    @app.task
+    async def race(run: Run):
+        loser = await run.start_step("loser", search, timeout=0.3, backoff=3600)
+        await run.any("first", loser, await run.start_step("winner", returned.wait))
+
+    async with app.worker():
+        await (await race.submit()).result(20)
+
+
 def test_postponed_steps_keep_their_delay_and_count_through_replays(app, caxton_server):
     body, calls = failing(*[caxton.RetryAfter(3600)] * 9)
 

@@ -77,6 +77,18 @@ cases(0, {
     assert.equal(calls, 1);
   },
 
+  async "a loser whose try returns after its timeout is still stopped"({ call }) {
+    const returned = gate();
+    const search = async ({ signal }: { signal: AbortSignal }) => {
+      await new Promise((resolve) => signal.addEventListener("abort", resolve));
+      setImmediate(returned.open);
+    };
+    await call(async (run) => {
+      const loser = await run.startStep("loser", search, { timeout: 300, backoff: "1h" });
+      await run.any("race", [loser, await run.startStep("winner", () => returned.opened)]);
+    });
+  },
+
   async "one attempt allows no repeat beside a sibling"({ call }) {
     const pay = failing(new TimeoutError());
     const once = call(

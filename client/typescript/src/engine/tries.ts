@@ -210,7 +210,7 @@ function inside(
   };
   const returned = (value: unknown) => {
     // Only writes remain, so the end of the handler must not drop this result.
-    if (!scope.used || !scope.running.size) scope.owner!.racing = false;
+    if (!scope.closed && !(scope.used && scope.running.size)) scope.owner!.racing = false;
     return live.finish(scope)?.then(() => value) ?? value;
   };
   try {

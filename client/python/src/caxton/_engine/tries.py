@@ -242,7 +242,7 @@ async def _inside(
         try:
             result = await invoke(function, *args, on_job=canceller.add_job, before=check_lease)
             scope.succeeded = not scope.closed
-            if not scope.running:
+            if scope.succeeded and not scope.running:
                 # Only writes remain, so the end of the handler must not drop this result.
                 scope.owner.racing = False
             return result

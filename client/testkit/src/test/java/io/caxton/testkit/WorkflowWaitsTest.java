@@ -9,11 +9,13 @@ import io.caxton.client.durable.ChildFailed;
 import io.caxton.client.durable.Pending;
 import io.caxton.client.durable.RunCancelled;
 import io.caxton.client.durable.RunHandle;
+import io.caxton.client.durable.StepPolicy;
 import io.caxton.client.durable.WaitCancelled;
 import io.caxton.client.durable.Workflow;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -179,6 +181,27 @@ class WorkflowWaitsTest extends WorkflowTestBase {
             });
     assertThat(handle.result(PATIENCE)).isEqualTo("found");
     assertThat(calls).hasSize(1);
+  }
+
+  @Test
+  void shouldStopALoserWhoseTryReturnedAfterItsTimeout() throws Exception {
+    StepPolicy policy = StepPolicy.tries(2, Duration.ofHours(1)).timeout(Duration.ofMillis(100));
+    // A step, unlike a sleep, keeps the handler in memory while the loser's code returns.
+    Callable<String> outlast =
+        () -> {
+          Thread.sleep(500);
+          gate.complete("late");
+          Thread.sleep(200);
+          return "";
+        };
+    RunHandle<String> handle =
+        start(
+            (run, input) -> {
+              Pending<String> loser = run.startStep("loser", String.class, policy, gate::join);
+              run.any("race", loser, run.startStep("winner", String.class, outlast));
+              return "done";
+            });
+    assertThat(handle.result(PATIENCE)).isEqualTo("done");
   }
 
   @Test

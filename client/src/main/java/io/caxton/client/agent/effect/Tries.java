@@ -277,7 +277,7 @@ final class Tries {
                       .<Callable<T>>map(state -> () -> state.around(operation, code))
                       .orElse(code));
       synchronized (live.lock) {
-        if (scope.running.isEmpty() && scope.callbacks.isEmpty()) {
+        if (!scope.closed && scope.running.isEmpty() && scope.callbacks.isEmpty()) {
           // Only writes remain, so the end of the handler must not drop this result.
           operation.racing = false;
         }
