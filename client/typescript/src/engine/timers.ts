@@ -107,7 +107,8 @@ export class Timers {
       else if (settlesPromise(ring)) wait.giveUp();
     };
     timer._onTimeout = () => {
-      if (this.engine.holdsBack(millis, peers.next ?? begun)) return void timer.refresh();
+      if (!this.#replacesLost(millis) && this.engine.holdsBack(millis, peers.next ?? begun))
+        return void timer.refresh();
       this.#contested ||=
         this.engine.hasOpenOperations() || (!this.prefix && this.hasPending(timer));
       if (this.#next.names.push([event, index, peers.count, millis]) === NAMES_MAX) this.#flush();
@@ -161,15 +162,7 @@ export class Timers {
 
   /** Ends the next timer that an earlier pass saw end here, and returns whether there was one. */
   replayNext(): boolean {
-    if (!this.#recorded) return false;
-    const here = [this.#next.delivered, this.#next.begun].flatMap(
-      (key) => this.#recorded!.get(key) ?? [],
-    );
-    for (const { delivered, begun, names } of here) {
-      // New code may have removed the operation that came before.
-      const removed = begun === this.#next.begun && delivered && !this.engine.hasBegun(delivered);
-      if (delivered !== this.#next.delivered && !removed) continue;
-      if (begun && !this.engine.hasBegun(begun)) continue;
+    for (const { names } of this.#due()) {
       for (const [at, name] of names.entries()) {
         const found = this.#find(name);
         if (!found || found.timer._destroyed) continue;
@@ -183,11 +176,42 @@ export class Timers {
     return false;
   }
 
+  /** Returns the markers of the timers that ended at this point in an earlier pass. */
+  #due(): Marker[] {
+    if (!this.#recorded) return [];
+    const here = [this.#next.delivered, this.#next.begun].flatMap(
+      (key) => this.#recorded!.get(key) ?? [],
+    );
+    return here.filter(({ delivered, begun }) => {
+      // New code may have removed the operation that came before.
+      const removed = begun === this.#next.begun && delivered && !this.engine.hasBegun(delivered);
+      if (delivered !== this.#next.delivered && !removed) return false;
+      return !begun || this.engine.hasBegun(begun);
+    });
+  }
+
+  /**
+   * Whether an expired timer may be a recorded one under another name. That happens when a limiter
+   * lets a sibling's operation begin before the timer is set in only one of the passes.
+   */
+  #replacesLost(millis: number): boolean {
+    const isLost = (name: Name) => this.#hasHappened(name[0]) && !this.#find(name);
+    return this.#due().some(({ names }) => {
+      const at = names.findIndex((name) => name[3] === millis && isLost(name));
+      if (at >= 0) names.splice(at, 1);
+      // Random lengths cannot be told apart, so such a name stays for the other timers.
+      return at >= 0 || (!isRound(millis) && names.some((n) => !isRound(n[3]) && isLost(n)));
+    });
+  }
+
+  #hasHappened(event: string): boolean {
+    return !event || this.engine.hasBegun(event.slice(event.indexOf(" ") + 1));
+  }
+
   /** A length may be random. An index shifts if a library sets a timer in only one of the passes. */
   #find([event, index, peers, millis]: Name): Watched | undefined {
     // New code may have removed the operation after which the timer was set.
-    if (event && !this.engine.hasBegun(event.slice(event.indexOf(" ") + 1)))
-      return this.#latest.get(millis);
+    if (!this.#hasHappened(event)) return this.#latest.get(millis);
     const timers = this.#byEvent.get(event)!;
     // Another length in whole seconds suggests another timer, such as a library's timeout.
     const placed = timers.length === peers ? timers[index] : undefined;
