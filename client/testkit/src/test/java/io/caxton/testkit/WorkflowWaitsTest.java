@@ -185,20 +185,24 @@ class WorkflowWaitsTest extends WorkflowTestBase {
 
   @Test
   void shouldStopALoserWhoseTryReturnedAfterItsTimeout() throws Exception {
-    StepPolicy policy = StepPolicy.tries(2, Duration.ofHours(1)).timeout(Duration.ofMillis(100));
-    // A step, unlike a sleep, keeps the handler in memory while the loser's code returns.
-    Callable<String> outlast =
+    StepPolicy policy = StepPolicy.tries(2, Duration.ofHours(1)).timeout(Duration.ofSeconds(1));
+    CompletableFuture<Thread> late = new CompletableFuture<>();
+    Callable<String> search =
         () -> {
-          Thread.sleep(500);
-          gate.complete("late");
-          Thread.sleep(200);
-          return "";
+          try {
+            return gate.get();
+          } catch (InterruptedException timedOut) {
+            late.complete(Thread.currentThread());
+            return "late";
+          }
         };
+    // A step, unlike a sleep, keeps the handler in memory while the loser's code returns.
+    Callable<Boolean> outlast = () -> late.get().join(PATIENCE);
     RunHandle<String> handle =
         start(
             (run, input) -> {
-              Pending<String> loser = run.startStep("loser", String.class, policy, gate::join);
-              run.any("race", loser, run.startStep("winner", String.class, outlast));
+              Pending<String> loser = run.startStep("loser", String.class, policy, search);
+              run.any("race", loser, run.startStep("winner", Boolean.class, outlast));
               return "done";
             });
     assertThat(handle.result(PATIENCE)).isEqualTo("done");
