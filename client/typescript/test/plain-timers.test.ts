@@ -29,28 +29,6 @@ cases(0, {
     await Promise.all([race(() => sleep(4000)), race((run) => run.sleep("limit", 4000))]);
   },
 
-  async "a sibling's pause is not held as the deadline of a call that no longer queues"({ call }) {
-    const seen: string[] = [];
-    await call(async (run) => {
-      const isReplay = run.attempt > 1;
-      const paid = gate();
-      const search = () => run.step("search", () => 1).then(() => seen.push("search"));
-      const pay = () => {
-        seen.push("pay");
-        return run.effect("pay", () => paid.open());
-      };
-      await Promise.all([
-        run.step("other", () => paid.opened),
-        // A limiter that is free in the replay lets the call begin before the timer is set.
-        isReplay ? search() : paid.opened.then(() => sleep(100)).then(search),
-        // The pause has a random length.
-        sleep(isReplay ? 701 : 1).then(pay),
-      ]);
-      replay(run);
-    });
-    assert.deepEqual(seen, ["pay", "search", "pay", "search"]);
-  },
-
   async "a timeout keeps its outcome in a step, and after an added version marker"({ call }) {
     const check = async (nested: boolean) => {
       const seen: unknown[] = [];

@@ -8,15 +8,20 @@ const FRAMES_MAX = 24;
 // Reading a stack is slow, and a batch of this width has no limiter.
 const CONCURRENT_MAX = 256;
 
+export function readStack(frames: number): string {
+  const limit = Error.stackTraceLimit;
+  const holder: { stack?: unknown } = {};
+  Error.stackTraceLimit = frames;
+  Error.captureStackTrace(holder, readStack);
+  Error.stackTraceLimit = limit;
+  return String(holder.stack);
+}
+
 export function noteCallSite({ origin, scope }: Operation): void {
   const { size } = scope.queue.open;
   if (size < 2 || size > CONCURRENT_MAX) return;
-  const limit = Error.stackTraceLimit;
-  Error.stackTraceLimit = FRAMES_MAX;
-  const { stack = "" } = new Error();
-  Error.stackTraceLimit = limit;
   // What lies below a branch differs before and after its first await.
-  const frames = stack
+  const frames = readStack(FRAMES_MAX)
     .replaceAll(/\n.*\bnode:.*/g, "")
     .replace(/\n\s*at (Array\.|Function\.from|async Promise\.)[^]*/, "");
   origin.site = createHash("sha256").update(frames).digest().readUInt32LE() || 1;

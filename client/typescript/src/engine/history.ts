@@ -133,6 +133,10 @@ export class History {
     return entries?.sort((a, b) => place(a) - place(b)) ?? [];
   }
 
+  hasEntriesIn(prefix: string): boolean {
+    return this.#byScope.has(prefix);
+  }
+
   /** Whether a step, whose code a replay skips, has begun an effect or a child. */
   hasActedIn(step: string): boolean {
     return this.begunIn(`${step}/`).some(

@@ -124,6 +124,8 @@ export class DeliveryQueue<T extends Ticket> {
 
   /** Whether a replay is in progress and is not waiting for a branch. */
   get isReplaying(): boolean {
+    // This ends the wait if the branch has just arrived.
+    this.#missing();
     return this.#replaying && !this.deadline;
   }
 

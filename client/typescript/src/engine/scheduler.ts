@@ -60,7 +60,8 @@ export class Scheduler {
       hasOpenOperations: () => scope.used && scope.queue.open.size > 0,
       hasBegun: (key) => scope.queue.begun.has(key),
       holdsBack: (millis, key) =>
-        scope.used &&
+        // A step that is tried again may still wait for its first operation.
+        (scope.used || this.history.hasEntriesIn(scope.prefix)) &&
         !scope.closed &&
         ((this.#unsettled.has(scope) && scope.queue.isReplaying) ||
           scope.queue.holdsTimer(millis, this.operations.get(key))),

@@ -4,6 +4,7 @@ import { warn } from "../failures.js";
 import type { Latch } from "../latch.js";
 import type { History } from "./history.js";
 import type { Item } from "./journal.js";
+import { TimerSites } from "./timer-sites.js";
 import { executorPlace, settlesPromise } from "./wrappers.js";
 
 const PREFIX = "caxton-timer-";
@@ -23,8 +24,8 @@ export interface Timeout extends NodeJS.Timeout {
   _timerArgs?: unknown[];
 }
 
-/** The last operation event before a timer was set, its index and its peers since then, and its length. */
-type Name = [event: string, index: number, peers: number, millis: number];
+/** The last operation event before a timer was set, and the timer's index and peers since then. */
+type Name = [event: string, index: number, peers: number, millis: number, site?: string | null];
 
 interface Watched {
   timer: Timeout;
@@ -60,6 +61,8 @@ export class Timers {
   readonly #pending = new Set<Timeout>();
   // A replay keeps the timers of the events that its markers name.
   readonly #byEvent = new Map<string, Watched[]>();
+  readonly #bySite = new Map<string, Watched | undefined>();
+  #sites?: TimerSites;
   #peers: { count: number; next?: string } = { count: 0 };
   #eventBeforeBegin = "";
   readonly #latest = new Map<number, Watched>();
@@ -84,7 +87,10 @@ export class Timers {
       const recorded = (this.#recorded ??= new Map<string, Marker[]>());
       for (const key of new Set([marker.delivered, marker.begun]))
         if (!recorded.get(key)?.push(marker)) recorded.set(key, [marker]);
-      for (const [event] of marker.names) this.#byEvent.set(event, []);
+      for (const [event, , , , site] of marker.names) {
+        this.#byEvent.set(event, []);
+        if (site) this.#bySite.set(site, undefined);
+      }
       this.#markers++;
     }
   }
@@ -96,6 +102,7 @@ export class Timers {
     const { begun } = this.#next;
     const peers = this.#peers;
     const index = peers.count++;
+    const site = (this.#sites ??= new TimerSites(this.#next.delivered)).next();
     const wait = this.signal;
     const place = wait && executorPlace();
     const call = () => {
@@ -107,16 +114,17 @@ export class Timers {
       else if (settlesPromise(ring)) wait.giveUp();
     };
     timer._onTimeout = () => {
-      if (!this.#replacesLost(millis) && this.engine.holdsBack(millis, peers.next ?? begun))
-        return void timer.refresh();
+      if (this.engine.holdsBack(millis, peers.next ?? begun)) return void timer.refresh();
       this.#contested ||=
         this.engine.hasOpenOperations() || (!this.prefix && this.hasPending(timer));
-      if (this.#next.names.push([event, index, peers.count, millis]) === NAMES_MAX) this.#flush();
+      const name: Name = [event, index, peers.count, millis, site];
+      if (this.#next.names.push(name) === NAMES_MAX) this.#flush();
       call();
     };
     if (this.#recorded) {
       const watched = { timer, millis, end: AsyncResource.bind(call) };
       this.#byEvent.get(event)?.push(watched);
+      if (site && this.#bySite.has(site)) this.#bySite.set(site, watched);
       if (isRound(millis)) this.#latest.set(millis, watched);
     }
     if (this.#pending.add(timer).size % PRUNED_AT === 0)
@@ -154,7 +162,7 @@ export class Timers {
     if (event === "begun") {
       this.#eventBeforeBegin = this.#lastEvent;
       if (this.#peers.count && !this.#lastEvent.startsWith("begun")) this.#peers.next = key;
-    }
+    } else this.#sites = undefined;
     this.#next[event] = key;
     this.#lastEvent = `${event} ${key}`;
     if (this.#peers.count) this.#peers = { count: 0 };
@@ -162,7 +170,15 @@ export class Timers {
 
   /** Ends the next timer that an earlier pass saw end here, and returns whether there was one. */
   replayNext(): boolean {
-    for (const { names } of this.#due()) {
+    if (!this.#recorded) return false;
+    const here = [this.#next.delivered, this.#next.begun].flatMap(
+      (key) => this.#recorded!.get(key) ?? [],
+    );
+    for (const { delivered, begun, names } of here) {
+      // New code may have removed the operation that came before.
+      const removed = begun === this.#next.begun && delivered && !this.engine.hasBegun(delivered);
+      if (delivered !== this.#next.delivered && !removed) continue;
+      if (begun && !this.engine.hasBegun(begun)) continue;
       for (const [at, name] of names.entries()) {
         const found = this.#find(name);
         if (!found || found.timer._destroyed) continue;
@@ -176,46 +192,18 @@ export class Timers {
     return false;
   }
 
-  /** Returns the markers of the timers that ended at this point in an earlier pass. */
-  #due(): Marker[] {
-    if (!this.#recorded) return [];
-    const here = [this.#next.delivered, this.#next.begun].flatMap(
-      (key) => this.#recorded!.get(key) ?? [],
-    );
-    return here.filter(({ delivered, begun }) => {
-      // New code may have removed the operation that came before.
-      const removed = begun === this.#next.begun && delivered && !this.engine.hasBegun(delivered);
-      if (delivered !== this.#next.delivered && !removed) return false;
-      return !begun || this.engine.hasBegun(begun);
-    });
-  }
-
-  /**
-   * Whether an expired timer may be a recorded one under another name. That happens when a limiter
-   * lets a sibling's operation begin before the timer is set in only one of the passes.
-   */
-  #replacesLost(millis: number): boolean {
-    const isLost = (name: Name) => this.#hasHappened(name[0]) && !this.#find(name);
-    return this.#due().some(({ names }) => {
-      const at = names.findIndex((name) => name[3] === millis && isLost(name));
-      if (at >= 0) names.splice(at, 1);
-      // Random lengths cannot be told apart, so such a name stays for the other timers.
-      return at >= 0 || (!isRound(millis) && names.some((n) => !isRound(n[3]) && isLost(n)));
-    });
-  }
-
-  #hasHappened(event: string): boolean {
-    return !event || this.engine.hasBegun(event.slice(event.indexOf(" ") + 1));
-  }
-
   /** A length may be random. An index shifts if a library sets a timer in only one of the passes. */
-  #find([event, index, peers, millis]: Name): Watched | undefined {
+  #find([event, index, peers, millis, site]: Name): Watched | undefined {
     // New code may have removed the operation after which the timer was set.
-    if (!this.#hasHappened(event)) return this.#latest.get(millis);
+    if (event && !this.engine.hasBegun(event.slice(event.indexOf(" ") + 1)))
+      return this.#latest.get(millis);
     const timers = this.#byEvent.get(event)!;
     // Another length in whole seconds suggests another timer, such as a library's timeout.
     const placed = timers.length === peers ? timers[index] : undefined;
     if (placed && (placed.millis === millis || placed.millis % 1000)) return placed;
+    // The event differs if a sibling's operation has queued at a limiter in only one of the passes.
+    const moved = site ? this.#bySite.get(site) : undefined;
+    if (moved && !moved.timer._destroyed) return moved;
     const equal = timers.find((each) => each.millis === millis && !each.timer._destroyed);
     // New code may have changed the length of a timeout.
     return equal ?? (isRound(millis) ? placed : undefined);

@@ -1,15 +1,12 @@
 // Recognises a timeout that is built from `new Promise`, `setTimeout` and `then` instead of a race.
 import { promiseHooks } from "node:v8";
+import { readStack } from "./call-sites.js";
 
 const FRAMES_MAX = 20;
 
 /** Returns the place of the `new Promise` whose executor is running, if there is one. */
 export function executorPlace(): string | undefined {
-  const limit = Error.stackTraceLimit;
-  Error.stackTraceLimit = FRAMES_MAX;
-  const { stack } = new Error();
-  Error.stackTraceLimit = limit;
-  return /at new Promise .*\n(.*)/.exec(String(stack))?.[1];
+  return /at new Promise .*\n(.*)/.exec(readStack(FRAMES_MAX))?.[1];
 }
 
 /** Runs a timer's callback, and returns whether it settled a promise that existed before. */
