@@ -2,6 +2,7 @@
 
 import asyncio
 import concurrent.futures
+import contextlib
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -141,6 +142,37 @@ async def test_no_deadline_overtakes_a_recorded_effect_that_queues_in_a_replay(a
         limiter = asyncio.create_task(other.call())
         await asyncio.gather(buy.call(True), buy.call(False))
     assert paid == ["primary"] * 2
+
+
+@pytest.mark.parametrize("beside", [False, True])
+@pytest.mark.parametrize("first", ["primary", "fallback"])
+async def test_a_steps_deadline_ends_alike_if_its_first_call_queues(app, first, beside):
+    paid, tries = [], []
+
+    @app.task
+    async def buy(run: Run):
+        async def pay(key):
+            await run.effect(key, lambda _: paid.append(key))
+
+        async def primary():
+            if len(tries) > 1 or first == "fallback":
+                await asyncio.sleep(3)
+            await pay("primary")
+
+        async def tool():
+            tries.append(task := asyncio.create_task(primary()))
+            with contextlib.suppress(asyncio.TimeoutError):
+                await (asyncio.wait([task], timeout=2) if beside else asyncio.wait_for(task, 2))
+            if task.cancel() or task.cancelled():
+                await pay("fallback")
+            if len(tries) == 1:
+                raise ConnectionError
+
+        await run.step("tool", tool, backoff=0)
+
+    async with app.worker():
+        await buy.call()
+    assert paid == [first]
 
 
 async def test_an_attempt_that_timed_out_gets_its_time_again(app):

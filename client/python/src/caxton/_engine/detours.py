@@ -12,6 +12,7 @@ from typing import Any
 from caxton._engine import places
 from caxton._engine.completions import timeout_of
 from caxton._engine.divergence import ACTING_KINDS
+from caxton._engine.early_deadlines import TOLERANCE_MILLIS, EarlyDeadlines
 from caxton._engine.handler_timeouts import HandlerTimeouts
 from caxton._engine.history import VOID
 from caxton._engine.invocation import Invocation
@@ -41,7 +42,6 @@ _TIMEOUTS = (TimeoutError, asyncio.TimeoutError, futures.TimeoutError)
 _CHAIN_MAX = 16
 _RECORDED_MAX = 1000
 _HOLD_SECONDS = 0.5
-_TOLERANCE_MILLIS = 10
 _PERMANENT = (
     "a timeout in run %s will expire in every retry, because '%s' followed it. "
     "To try a slow call again, use its timeout option"
@@ -57,6 +57,7 @@ class Detours:
     _followed = 0
     # The same for an effect or child, which a retry must not replace with another.
     _acted_on = 0
+    _early: EarlyDeadlines | None = None
     _polls: Polls | None = None
     _races: JobRaces | None = None
     # The deferred records of threads that may have passed their observations on.
@@ -74,6 +75,9 @@ class Detours:
 
     def start(self, detour: Detour) -> None:
         places.locate(detour)
+        if detour.deadline and self._scope.owner and not self._scope.activity.watched:
+            self._early = self._early or EarlyDeadlines(self._scope)
+            self._early.start(detour)
         if not self._scope.owner and self._chain[0] == self._scope.queue.position:
             detour.depth = self._chain[1]
         if detour.millis is not None:
@@ -83,6 +87,9 @@ class Detours:
             self._replayed[detour.name] = detour
 
     def began(self, key: str) -> None:
+        if early := self._early:
+            self._early = None
+            early.began(self._live.scheduler.operations[key])
         if self._scope.activity.has_expired and self._is_handler():
             self.thread_waits([], is_timed=False)
         self._followed = len(self._joins)
@@ -156,7 +163,8 @@ class Detours:
         detour.ended, scope = True, self._scope
         if detour.claimed or detour.cancelled():
             return None
-        if not self.can_record() or not scope.activity.watched:
+        was_met = self._early and self._early.was_met(detour)
+        if not self.can_record() or not (scope.activity.watched or was_met):
             return detour.resume()
         if self._claim(detour, self._interrupted(detour)) or self._claim(detour, detour.name):
             return None
@@ -421,4 +429,4 @@ def _has_nesting(record: Any, detour: Detour) -> bool:
 
 
 def _has_length(record: Any, detour: Detour) -> bool:
-    return bool(abs((record["millis"] or 0) - (detour.millis or 0)) <= _TOLERANCE_MILLIS)
+    return bool(abs((record["millis"] or 0) - (detour.millis or 0)) <= TOLERANCE_MILLIS)
