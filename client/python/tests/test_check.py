@@ -179,3 +179,17 @@ def test_a_pause_on_failure_counts_as_that_failure(app, caxton_server):
         with pytest.raises(AssertionError, match=r"without an interruption.*ZeroDivisionError"):
             caxton_server.check(function, 0, timeout=10)
     caxton_server.check(pay, 1, timeout=10)
+
+
+def test_a_plain_timeout_ends_its_step_beside_another_branch(app, caxton_server):
+    @app.task
+    async def ask(run: Run):
+        async def use(key, seconds):
+            try:
+                return await asyncio.wait_for(run.step(key, asyncio.sleep, seconds, "ok"), 1.5)
+            except asyncio.TimeoutError:
+                return "late"
+
+        return await asyncio.gather(use("fast", 0), use("slow", 3600))
+
+    caxton_server.check(ask, invariant=lambda result: result == ["ok", "late"])

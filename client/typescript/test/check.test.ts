@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
 import { App, KeyedAgent } from "caxton-sdk";
 import { testServer } from "caxton-sdk/testing";
 import { until } from "./until.js";
@@ -175,3 +176,20 @@ test(
     assert.equal(runs, 33);
   },
 );
+
+test("a plain timeout ends the wait for a step that hangs beside another", async (t) => {
+  const app = new App();
+  const ask = app.task("ask", async (run, goesOn: boolean) => {
+    const use = (key: string, millis: number) =>
+      Promise.race([
+        run.step(key, ({ signal }) => sleep(millis, "ok", { signal })),
+        sleep(1500, "late"),
+      ]);
+    const answers = await Promise.all([use("fast", 0), use("slow", 3_600_000)]);
+    if (goesOn) await run.step("next", () => 1);
+    return answers.join();
+  });
+  const server = await testServer(t);
+  for (const goesOn of process.env.CAXTON_LONG_TESTS ? [true, false] : [true])
+    await server.check(ask, goesOn, { timeout: "16s", invariant: (text) => text === "ok,late" });
+});

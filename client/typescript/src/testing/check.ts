@@ -59,10 +59,12 @@ export class Check<Out> {
       const states: { key: string; value: Buffer }[] = [];
       for await (const { key, data } of documents.scan(STATES)) states.push({ key, value: data });
       await this.#try(first);
+      const losers = first.unfinishedLosers();
       const keyed = [...first.tasks.values()].some(({ live }) => live.commit);
       const interrupt = async (kind: Interruption, target?: string) => {
         if (keyed) await this.#restore(states);
         const trial = new Trial(kind, target);
+        trial.losers = losers;
         await this.#try(trial);
         return trial.interruptions > 0;
       };
@@ -97,6 +99,7 @@ export class Check<Out> {
   async #try(trial: Trial): Promise<void> {
     const timeout = millis(this.options.timeout ?? "30s");
     const over = new Latch();
+    trial.replaysUntil = now() + timeout / 2;
     probes.delete(this.client.fleet);
     const work = this.#execute(trial, over, timeout);
     try {

@@ -5,6 +5,7 @@ import { EffectUnknown, FinalFailure, HandlerExit, RetryAfter } from "../errors.
 import { describe } from "../failures.js";
 import { Latch } from "../latch.js";
 import { pb } from "../protocol/index.js";
+import { now } from "../time.js";
 import { Passes } from "./passes.js";
 
 // A fair random branch survives this many replays once in a million checks.
@@ -41,6 +42,11 @@ export class Trial {
   }[] = [];
   #crashed?: Invocation;
   interruptions = 0;
+  /** The keys of the steps that never ended in the run without an interruption. */
+  losers = new Set<string>();
+  /** A plain timer that no operation follows has no record, so each final replay waits for it. */
+  replaysUntil = Infinity;
+  readonly #steps = new Map<string, Operation>();
   /** The order in which the operations of each task began. */
   readonly #positions = new Map<string, Map<string, number>>();
   /** How often each task has continued as new. */
@@ -75,7 +81,7 @@ export class Trial {
     live.scheduler.beforeDelivery = (operation) => {
       const { key, scope } = operation;
       if (!isInEffect(operation) && this.#reach("entry", live, key, `a replay after '${key}'`))
-        live.fail(retry(), scope);
+        live.fail(this.#interrupt(live), scope);
     };
     const steps = new Set<string>();
     this.#loseResults(live, steps);
@@ -84,6 +90,7 @@ export class Trial {
         this.#position(taskId, operation.key);
         if (operation.kind === pb.EntryKind.STEP && !isInEffect(operation))
           steps.add(operation.key);
+        if (operation.kind === pb.EntryKind.STEP) this.#steps.set(operation.key, operation);
         if (!operation.scope.owner) report(passes.began(operation, item));
       },
       effect: (key, body, call) => this.#effect(live, key, body, call),
@@ -110,13 +117,30 @@ export class Trial {
     };
   };
 
+  unfinishedLosers(): Set<string> {
+    const lost = [...this.#steps.values()].filter(({ ready, scope }) => !ready && !scope.owner);
+    return new Set(lost.map(({ key }) => key));
+  }
+
+  /** An attempt waits for its steps, but the handler's timeouts no longer limit them. */
+  #interrupt({ root }: Invocation): RetryAfter {
+    for (const each of root.running) {
+      if (!this.losers.has(each.key)) continue;
+      each.stop();
+      each.inner?.close(new HandlerExit("the check has interrupted the step"));
+      // Its code may ignore the signal.
+      root.running.delete(each);
+    }
+    return retry();
+  }
+
   #loseResults(live: Invocation, steps: Set<string>): void {
     const send = live.journal.send.bind(live.journal);
     live.journal.send = (item, ...rest) => {
       const succeeded = item.step && !item.step.failure && steps.has(item.key ?? "");
       return succeeded &&
         this.#reach("result", live, item.key!, `a lost result of step '${item.key}'`)
-        ? Promise.reject(retry())
+        ? Promise.reject(this.#interrupt(live))
         : send(item, ...rest);
     };
   }
@@ -186,7 +210,10 @@ export class Trial {
       return false;
     this.description = `with ${text} in '${grant.queue}'`;
     this.interruptions++;
-    return kind === "end" ? this.interruptions <= FINAL_REPLAYS : first;
+    if (kind !== "end") return first;
+    return (
+      this.interruptions === 1 || (this.interruptions <= FINAL_REPLAYS && now() < this.replaysUntil)
+    );
   }
 }
 

@@ -37,6 +37,7 @@ class Check:
     invariant: Callable[[Any], Any] | None
     timeout: float
     repeat_steps: bool
+    _abandoned: frozenset[str] = frozenset()
 
     async def run(self) -> int:
         watch_keys()
@@ -55,6 +56,7 @@ class Check:
 
     async def _try_all(self) -> int:
         await self._try(first := Trial())
+        self._abandoned = frozenset(each.key for each in first.step_calls if each.abandoned)
         await self._try_each(first.outcomes, lambda one: Trial(outcomes=one))
         await self._try(Trial(final_replays=_FINAL_REPLAYS))
         await self._try_each(first.effects, lambda one: Trial(effects=one))
@@ -83,7 +85,7 @@ class Check:
     async def _try(self, trial: Trial) -> None:
         if self.setup:
             await invoke(self.setup)
-        self._trial, trial.last_event = trial, time.monotonic()
+        self._trial, trial.last_event, trial.abandoned = trial, time.monotonic(), self._abandoned
         handle = await self.function.options(backoff=0, delay=0).submit(self.input)
         try:
             result = await self._finish(handle)

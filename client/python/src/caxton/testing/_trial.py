@@ -44,6 +44,9 @@ class Trial:
     # How a person would settle the effect whose response was lost.
     settlement: Message | None = None
     passes: dict[str, Pass] = field(default_factory=dict)
+    step_calls: list[Operation] = field(default_factory=list)
+    # The steps that the handler gave up on in the run without an interruption.
+    abandoned: frozenset[str] = frozenset()
     last_event: float = field(default_factory=time.monotonic)
 
     def observe(self, live: Invocation) -> Pass:
@@ -88,12 +91,15 @@ class Pass:
             and self._reach(trial.steps, operation)
         ):
             trial.interruption = f"when the result of step {self._name(operation)} was lost"
+            self._stop_timed_steps()
             raise RetryAfter(0, charged=False)
         return await self._report(item, after)
 
     def began(self, operation: Operation, arguments: tuple[Any, ...]) -> None:
         self._trial.last_event = time.monotonic()
         self._position(operation.key)
+        if operation.kind == pb.ENTRY_KIND_STEP:
+            self._trial.step_calls.append(operation)
         if arguments and str(getattr(arguments[0], "__module__", "")).startswith("caxton."):
             self._adapted.add(operation.key)
         # A replay skips the code inside finished steps, and a framework skips finished nodes.
@@ -186,7 +192,16 @@ class Pass:
 
     def _replay(self, where: str) -> None:
         self._trial.interruption = f"with a replay {where}"
+        self._stop_timed_steps()
         raise self.live.fail(RetryAfter(0, charged=False))
+
+    def _stop_timed_steps(self) -> None:
+        """The end of an attempt cancels the handler's timeouts, but waits for their steps."""
+        root = self.live.root
+        with self.live.lock:
+            for each in list(root.running) if root.activity.has_timers() else ():
+                if each.key in self._trial.abandoned:
+                    each.abandon()
 
     def _diverge(self, problem: str) -> None:
         self._trial.divergence = self._trial.divergence or f"{problem}. {_ADVICE}"
