@@ -48,6 +48,46 @@ cases(0, {
       await Promise.all(counts.flatMap((a) => counts.map((b) => check([a, b], slow))));
   },
 
+  async "only the same branch times out if the limiter admits the other one first"({ call }) {
+    const check = async (limits: Record<string, number>) => {
+      const paid: string[] = [];
+      await call(async (run) => {
+        const late = gate();
+        const ask = async (name: string) => {
+          if (name === (run.attempt === 1 ? "b" : "a")) await sleep(837);
+          const quote = run.step(`quote-${name}`, () => late.opened.then(() => "quote"));
+          if (await Promise.race([quote, sleep(limits[name])])) return;
+          late.open();
+          await run.effect(`fallback-${name}`, () => paid.push(name));
+          await quote;
+        };
+        await Promise.all(["a", "b"].map(ask));
+        replay(run);
+      });
+      assert.deepEqual(paid, ["a"], JSON.stringify(limits));
+    };
+    await Promise.all([
+      check({ a: 1000, b: 9000 }),
+      check({ a: 1550, b: 1550 }),
+      check({ a: 2000, b: 2000 }),
+    ]);
+  },
+
+  async "a stack formatter that throws does not end the worker"({ call }) {
+    const format = Reflect.get(Error, "prepareStackTrace");
+    const result = await call((run) =>
+      run.step("pause", () => {
+        Error.prepareStackTrace = () => {
+          throw new Error("unexpected");
+        };
+        const pause = sleep(1, "done");
+        Error.prepareStackTrace = format;
+        return pause;
+      }),
+    );
+    assert.equal(result, "done");
+  },
+
   async "a random pause is not held as the deadline of a call that no longer queues"({ call }) {
     const seen: string[] = [];
     await call(async (run) => {
@@ -97,7 +137,7 @@ cases(0, {
         await payOrFallBack(run, paid, tries++ ? queued(2500) : Promise.resolve(), 2000);
         if (tries === 1) throw new Error("once more");
       };
-      return run.step("tool", tool, { backoff: 0 });
+      return run.step("tool", tool, { backoff: 0, timeout: 2300 });
     });
     assert.deepEqual(paid, ["primary"]);
   },

@@ -1,7 +1,7 @@
 // Handlers use plain timers as deadlines for their operations.
 import assert from "node:assert/strict";
 import { mock } from "node:test";
-import { setTimeout as sleep } from "node:timers/promises";
+import { setImmediate, setTimeout as sleep } from "node:timers/promises";
 import { type Run } from "caxton-sdk";
 import pTimeout from "p-timeout";
 import { Journal } from "../dist/engine/journal.js";
@@ -49,6 +49,25 @@ cases(0, {
       assert.deepEqual(seen, ["late", "late"]);
     };
     await Promise.all([check(true), check(false)]);
+  },
+
+  async "an effect's own timeout leaves its outcome unknown"({ call }) {
+    const outcome = (limit: () => Promise<unknown>) => {
+      const keys: string[] = [];
+      const pay = ({ idempotencyKey }: { idempotencyKey: string }) =>
+        keys.push(idempotencyKey) > 1 ? "paid" : Promise.race([gate().opened, limit()]);
+      return call((run) => run.effect("pay", pay).catch(() => "fallback"));
+    };
+    const fail = (message: string) => Promise.reject(new Error(message));
+    const reject = () => new Promise((_, no) => setTimeout(() => no(new Error("timed out")), 5));
+    const results = await Promise.all([
+      outcome(reject),
+      outcome(() => reject().finally(() => setImmediate())),
+      outcome(() => sleep(5).then(() => fail("Timeout after 5 ms"))),
+      outcome(() => sleep(5).then(() => fail("declined"))),
+      outcome(() => fail("invalid timeout")),
+    ]);
+    assert.deepEqual(results, ["paid", "paid", "paid", "fallback", "fallback"]);
   },
 
   async "a timeout leaves a signal to its other reader"({ call, signal }) {

@@ -10,11 +10,15 @@ const CONCURRENT_MAX = 256;
 
 export function readStack(frames: number): string {
   const limit = Error.stackTraceLimit;
-  const holder: { stack?: unknown } = {};
-  Error.stackTraceLimit = frames;
-  Error.captureStackTrace(holder, readStack);
-  Error.stackTraceLimit = limit;
-  return String(holder.stack);
+  Error.stackTraceLimit = frames + 1;
+  try {
+    return String(new Error().stack);
+  } catch {
+    // The program's own formatter has failed. In an async hook, that would end the process.
+    return "";
+  } finally {
+    Error.stackTraceLimit = limit;
+  }
 }
 
 export function noteCallSite({ origin, scope }: Operation): void {

@@ -10,7 +10,6 @@ import { asError } from "../failures.js";
 import { handled } from "../latch.js";
 import { pb } from "../protocol/index.js";
 import { doubtOf } from "./doubt.js";
-import { now } from "../time.js";
 import { hasReason } from "../transport/status.js";
 import type { Entry } from "./history.js";
 import type { Invocation } from "./invocation.js";
@@ -164,7 +163,7 @@ class Observer<T> implements Waiter {
   #watch(watching: boolean): void {
     if (this.#watching === watching) return;
     this.#watching = watching;
-    for (let { scope } = this; scope.owner; scope = scope.owner.scope) scope.waitedUntil = now();
+    this.scope.restartTimeouts();
     this.live.scheduler.exchange.watch(this.operation, watching ? 1 : -1);
     this.live.scheduler.advance();
   }

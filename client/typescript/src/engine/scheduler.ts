@@ -59,12 +59,14 @@ export class Scheduler {
     return (scope.timers ??= new Timers(this.history, scope.prefix, {
       hasOpenOperations: () => scope.used && scope.queue.open.size > 0,
       hasBegun: (key) => scope.queue.begun.has(key),
-      holdsBack: (millis, key) =>
+      holdsBack: (millis, key) => {
         // A step that is tried again may still wait for its first operation.
-        (scope.used || this.history.hasEntriesIn(scope.prefix)) &&
-        !scope.closed &&
-        ((this.#unsettled.has(scope) && scope.queue.isReplaying) ||
-          scope.queue.holdsTimer(millis, this.operations.get(key))),
+        if (scope.closed || !(scope.used || this.history.hasEntriesIn(scope.prefix))) return false;
+        if (this.#unsettled.has(scope) && scope.queue.isReplaying) return true;
+        const holds = scope.queue.holdsTimer(millis, this.operations.get(key));
+        if (holds) scope.restartTimeouts();
+        return holds;
+      },
       advance: () => this.advance(scope),
       write: (item) => {
         if (this.journal.olderCluster || scope.returned) return undefined;

@@ -3,6 +3,7 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { HandlerExit } from "../errors.js";
 import { Latch } from "../latch.js";
 import { EMPTY, pb } from "../protocol/index.js";
+import { now } from "../time.js";
 import type { Context } from "../trace.js";
 import { calls } from "./contention.js";
 import type { Entry, History } from "./history.js";
@@ -88,6 +89,13 @@ export class Scope {
     this.#controller ??= new AbortController();
     this.#abort();
     return this.#controller.signal;
+  }
+
+  /** The time for which Caxton holds up its code does not count against a try's timeout. */
+  restartTimeouts(): void {
+    if (!this.owner) return;
+    this.waitedUntil = now();
+    this.owner.scope.restartTimeouts();
   }
 
   noteAction(): void {

@@ -1,10 +1,11 @@
 // Gives the plain timers of a handler or step the same place among its outcomes in every pass.
 import { AsyncResource } from "node:async_hooks";
+import { noteRinging } from "../failure/own-timeouts.js";
 import { warn } from "../failures.js";
 import type { Latch } from "../latch.js";
 import type { History } from "./history.js";
 import type { Item } from "./journal.js";
-import { TimerSites } from "./timer-sites.js";
+import { type Site, TimerSites } from "./timer-sites.js";
 import { executorPlace, settlesPromise } from "./wrappers.js";
 
 const PREFIX = "caxton-timer-";
@@ -24,8 +25,18 @@ export interface Timeout extends NodeJS.Timeout {
   _timerArgs?: unknown[];
 }
 
-/** The last operation event before a timer was set, and the timer's index and peers since then. */
-type Name = [event: string, index: number, peers: number, millis: number, site?: string | null];
+/**
+ * The last operation event before a timer was set, and the timer's index and peers since then.
+ * `equals` counts all timers of a round length that the scope has set.
+ */
+type Name = [
+  event: string,
+  index: number,
+  peers: number,
+  millis: number,
+  equals?: number,
+  site?: Site | null,
+];
 
 interface Watched {
   timer: Timeout;
@@ -61,8 +72,8 @@ export class Timers {
   readonly #pending = new Set<Timeout>();
   // A replay keeps the timers of the events that its markers name.
   readonly #byEvent = new Map<string, Watched[]>();
-  readonly #bySite = new Map<string, Watched | undefined>();
-  #sites?: TimerSites;
+  readonly #equals = new Map<number, number>();
+  #sites?: TimerSites<Watched>;
   #peers: { count: number; next?: string } = { count: 0 };
   #eventBeforeBegin = "";
   readonly #latest = new Map<number, Watched>();
@@ -87,9 +98,9 @@ export class Timers {
       const recorded = (this.#recorded ??= new Map<string, Marker[]>());
       for (const key of new Set([marker.delivered, marker.begun]))
         if (!recorded.get(key)?.push(marker)) recorded.set(key, [marker]);
-      for (const [event, , , , site] of marker.names) {
+      for (const [event, , , , , site] of marker.names) {
         this.#byEvent.set(event, []);
-        if (site) this.#bySite.set(site, undefined);
+        if (site) (this.#sites ??= new TimerSites()).expect(site);
       }
       this.#markers++;
     }
@@ -102,29 +113,30 @@ export class Timers {
     const { begun } = this.#next;
     const peers = this.#peers;
     const index = peers.count++;
-    const site = (this.#sites ??= new TimerSites(this.#next.delivered)).next();
+    if (isRound(millis)) this.#equals.set(millis, this.#countEquals(millis) + 1);
     const wait = this.signal;
     const place = wait && executorPlace();
     const call = () => {
       this.#pending.delete(timer);
+      if (this.prefix) noteRinging();
       // Its owner can still refresh it.
       Object.assign(timer, { _onTimeout: callback, _idleTimeout: millis });
       const ring = () => callback.apply(timer, timer._timerArgs ?? []);
       if (!place || place !== wait.readIn) ring();
       else if (settlesPromise(ring)) wait.giveUp();
     };
+    const watched = this.#recorded && { timer, millis, end: AsyncResource.bind(call) };
+    const site = (this.#sites ??= new TimerSites()).add(watched);
     timer._onTimeout = () => {
       if (this.engine.holdsBack(millis, peers.next ?? begun)) return void timer.refresh();
       this.#contested ||=
         this.engine.hasOpenOperations() || (!this.prefix && this.hasPending(timer));
-      const name: Name = [event, index, peers.count, millis, site];
+      const name: Name = [event, index, peers.count, millis, this.#countEquals(millis), site?.()];
       if (this.#next.names.push(name) === NAMES_MAX) this.#flush();
       call();
     };
-    if (this.#recorded) {
-      const watched = { timer, millis, end: AsyncResource.bind(call) };
+    if (watched) {
       this.#byEvent.get(event)?.push(watched);
-      if (site && this.#bySite.has(site)) this.#bySite.set(site, watched);
       if (isRound(millis)) this.#latest.set(millis, watched);
     }
     if (this.#pending.add(timer).size % PRUNED_AT === 0)
@@ -162,7 +174,7 @@ export class Timers {
     if (event === "begun") {
       this.#eventBeforeBegin = this.#lastEvent;
       if (this.#peers.count && !this.#lastEvent.startsWith("begun")) this.#peers.next = key;
-    } else this.#sites = undefined;
+    }
     this.#next[event] = key;
     this.#lastEvent = `${event} ${key}`;
     if (this.#peers.count) this.#peers = { count: 0 };
@@ -193,20 +205,26 @@ export class Timers {
   }
 
   /** A length may be random. An index shifts if a library sets a timer in only one of the passes. */
-  #find([event, index, peers, millis, site]: Name): Watched | undefined {
-    // New code may have removed the operation after which the timer was set.
+  #find([event, index, peers, millis, equals = 0, site]: Name): Watched | undefined {
+    // New code may have removed the operation after which the timer was set. If timers are missing
+    // as well, its branch may only be queued, and the latest timer is a sibling's.
     if (event && !this.engine.hasBegun(event.slice(event.indexOf(" ") + 1)))
-      return this.#latest.get(millis);
+      return this.#countEquals(millis) < equals ? undefined : this.#latest.get(millis);
     const timers = this.#byEvent.get(event)!;
-    // Another length in whole seconds suggests another timer, such as a library's timeout.
     const placed = timers.length === peers ? timers[index] : undefined;
-    if (placed && (placed.millis === millis || placed.millis % 1000)) return placed;
-    // The event differs if a sibling's operation has queued at a limiter in only one of the passes.
-    const moved = site ? this.#bySite.get(site) : undefined;
-    if (moved && !moved.timer._destroyed) return moved;
+    // Another length in whole seconds suggests another timer, such as a library's timeout.
+    const fits = (each?: Watched) => each && (each.millis === millis || each.millis % 1000);
+    if (fits(placed)) return placed;
     const equal = timers.find((each) => each.millis === millis && !each.timer._destroyed);
+    // The event differs if a sibling's operation has queued at a limiter in only one of the passes.
+    const moved = site && !(equal && equal === timers[index]) ? this.#sites!.find(site) : undefined;
+    if (fits(moved) && !moved!.timer._destroyed) return moved;
     // New code may have changed the length of a timeout.
     return equal ?? (isRound(millis) ? placed : undefined);
+  }
+
+  #countEquals(millis: number): number {
+    return this.#equals.get(millis) ?? 0;
   }
 
   #flush(): void {

@@ -7,6 +7,7 @@ import {
   RetryAfter,
 } from "../errors.js";
 import { type Classification, Kind, ofStatus } from "./classification.js";
+import { isOwnTimeout } from "./own-timeouts.js";
 import { attempt, classNames, get, retryAfterOf, statusOf, text } from "./responses.js";
 
 // Patterns for names and codes. HTTP libraries share no base classes.
@@ -118,5 +119,6 @@ function judge(error: unknown): Classification | undefined {
   // Only the stack shows that the error comes from `response.json()`.
   if (UNDECODABLE.test(names))
     return /undici|ParseResponse|internal.parse/.test(text(error, "stack")) ? UNKNOWN : SUSPECT;
+  if (isOwnTimeout(error)) return UNKNOWN;
   return syscall ? SUSPECT : undefined;
 }

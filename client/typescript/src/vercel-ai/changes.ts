@@ -8,7 +8,6 @@ import { attempt } from "../failure/responses.js";
 import { warn } from "../failures.js";
 import { isContainer, writeJson } from "../json.js";
 import { Latch } from "../latch.js";
-import { now } from "../time.js";
 import { keptErrors } from "./calls.js";
 import type { Conversation } from "./conversation.js";
 import { isResolver, isUiWriter } from "./fingerprints.js";
@@ -217,7 +216,7 @@ export class Changes {
           const scope = run.live.scope();
           await run.live.until(scope, ...earlier);
           // The wait must not use up the timeout of this tool, or of those around it.
-          for (let each = scope; each.owner; each = each.owner.scope) each.waitedUntil = now();
+          scope.restartTimeouts();
         }
       }
     }
