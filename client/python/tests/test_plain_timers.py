@@ -3,8 +3,10 @@
 import asyncio
 import concurrent.futures
 import contextlib
+import gc
 import threading
 import time
+import weakref
 from concurrent.futures import ThreadPoolExecutor
 
 import anyio
@@ -173,6 +175,53 @@ async def test_a_steps_deadline_ends_alike_if_its_first_call_queues(app, first, 
     async with app.worker():
         await buy.call()
     assert paid == [first]
+
+
+async def test_a_held_deadline_expires_at_last_and_spares_the_steps_timeout(app):
+    tries = []
+
+    @app.task(attempts=1)
+    async def buy(run: Run):
+        async def tool():
+            tries.append(None)
+            with contextlib.suppress(asyncio.TimeoutError):
+                await asyncio.wait_for(asyncio.sleep(0 if len(tries) == 1 else 3600), 2)
+            await asyncio.wait_for(run.effect("pay", lambda _: 1), 2)
+            if len(tries) == 1:
+                raise ConnectionError
+
+        await run.step("tool", tool, backoff=0, timeout=5, tries=2)
+
+    async with app.worker():
+        await (await buy.submit()).result(30)
+    assert len(tries) == 2
+
+
+@pytest.mark.skipif(not hasattr(asyncio, "timeout"), reason="needs Python 3.11")
+async def test_the_deadlines_of_a_step_keep_no_results_alive(app):
+    alive = weakref.WeakSet()
+
+    async def fetch(seconds):
+        async with asyncio.timeout(30):
+            await asyncio.sleep(seconds)
+        alive.add(body := asyncio.Event())
+        return body
+
+    async def lane(seconds):
+        for _ in range(50):
+            await asyncio.create_task(fetch(seconds))
+
+    async def crawl():
+        await asyncio.gather(*(lane(0.005 + number / 1000) for number in range(20)))
+        gc.collect()
+        return len(alive)
+
+    @app.task
+    async def count(run: Run):
+        return await run.step("crawl", crawl)
+
+    async with app.worker():
+        assert await count.call() < 100
 
 
 async def test_an_attempt_that_timed_out_gets_its_time_again(app):

@@ -163,9 +163,11 @@ class Detours:
         detour.ended, scope = True, self._scope
         if detour.claimed or detour.cancelled():
             return None
-        was_met = self._early and self._early.was_met(detour)
-        if not self.can_record() or not (scope.activity.watched or was_met):
+        if not self.can_record():
             return detour.resume()
+        if not scope.activity.watched:
+            is_held = self._early and self._early.holds(detour)
+            return self._end_in(_HOLD_SECONDS, detour, held=True) if is_held else detour.resume()
         if self._claim(detour, self._interrupted(detour)) or self._claim(detour, detour.name):
             return None
         with self._live.lock:

@@ -1,23 +1,32 @@
 """Tells the next try of a step which deadline its first operation has met."""
 
+import time
+
 from caxton._engine.places import Detour
 from caxton._engine.scope import Operation, Scope
 
 TOLERANCE_MILLIS = 10
+# The deadline may also be another one of the same length, which limits the step's own I/O.
+_HOLD_SECONDS = 5
+_PRUNED_AT_MIN = 8
 
 
 class EarlyDeadlines:
     """The deadlines that a step sets before its first operation. Their ends are not recorded."""
 
     _has_expired = False
+    _held_until = 0.0
+    _pruned_at = _PRUNED_AT_MIN
 
     def __init__(self, scope: Scope) -> None:
         self._scope = scope
         self._started: list[Detour] = []
 
     def start(self, deadline: Detour) -> None:
-        while self._started and self._started[-1].cancelled():
-            self._started.pop()
+        # A deadline refers to its task, and so to the task's result.
+        if len(self._started) >= self._pruned_at:
+            self._started = [each for each in self._started if not each.cancelled()]
+            self._pruned_at = 2 * len(self._started) + _PRUNED_AT_MIN
         self._started.append(deadline)
 
     def began(self, operation: Operation) -> None:
@@ -26,10 +35,14 @@ class EarlyDeadlines:
             lengths = (each.millis or 0 for each in self._started if not each.cancelled())
             operation.origin.timer_millis = min(lengths, default=0)
 
-    def was_met(self, deadline: Detour) -> bool:
+    def holds(self, deadline: Detour) -> bool:
         """Call this when the time is up. The operation may now be queuing at a limiter."""
         entries = self._scope.history.begun_in(self._scope.prefix)
         millis = entries[0].origin.timer_millis if entries else 0
-        is_same = bool(millis) and abs(millis - (deadline.millis or 0)) <= TOLERANCE_MILLIS
-        self._has_expired |= not is_same
-        return is_same
+        if millis and abs(millis - (deadline.millis or 0)) <= TOLERANCE_MILLIS:
+            self._held_until = self._held_until or time.monotonic() + _HOLD_SECONDS
+            if time.monotonic() < self._held_until:
+                self._scope.waited_until = time.monotonic()
+                return True
+        self._has_expired = True
+        return False

@@ -149,7 +149,7 @@ class Tries:
                     continue
             resumed = max(journal.held_since, scope.waited_until if scope else 0)
             left = resumed + self._limit - time.monotonic()
-            if left <= 0 or not (scope and scope.activity.watched):
+            if left <= 0 or not (scope and (scope.activity.watched or scope.waited_until)):
                 for straggler in (job, *(scope.activity.jobs if scope else ())):
                     self.stragglers.append(straggler)
                     if isinstance(straggler, Job):
