@@ -58,16 +58,16 @@ cases(0, {
         keys.push(idempotencyKey) > 1 ? "paid" : Promise.race([gate().opened, limit()]);
       return call((run) => run.effect("pay", pay).catch(() => "fallback"));
     };
-    const fail = (message: string) => Promise.reject(new Error(message));
-    const reject = () => new Promise((_, no) => setTimeout(() => no(new Error("timed out")), 5));
+    const reject = (message: string) =>
+      new Promise((_, no) => setTimeout(() => no(new Error(message)), 5));
     const results = await Promise.all([
-      outcome(reject),
-      outcome(() => reject().finally(() => setImmediate())),
-      outcome(() => sleep(5).then(() => fail("Timeout after 5 ms"))),
-      outcome(() => sleep(5).then(() => fail("declined"))),
-      outcome(() => fail("invalid timeout")),
+      outcome(() => reject("timed out")),
+      outcome(() => reject("Timeout after 5 ms").finally(() => setImmediate())),
+      outcome(() => reject("timeout exceeded when trying to connect")),
+      outcome(() => reject("declined")),
+      outcome(() => sleep(5).then(() => Promise.reject(new Error("invalid timeout")))),
     ]);
-    assert.deepEqual(results, ["paid", "paid", "paid", "fallback", "fallback"]);
+    assert.deepEqual(results, ["paid", "paid", "fallback", "fallback", "fallback"]);
   },
 
   async "a timeout leaves a signal to its other reader"({ call, signal }) {

@@ -182,7 +182,9 @@ export class DeliveryQueue<T extends Ticket> {
       ? (origin.turn - turn || origin.lagMillis - lagMillis) > 0
       : guarded?.admitted?.done === false;
     if (!(stalled || timerMillis === millis) || lagMillis >= millis) return false;
-    return this.#isBehind(missing) || this.#isQueued(missing);
+    // Before its first operation, a step is more likely to wait for its own I/O than for a limiter.
+    const mayQueue = !this.prefix || this.begun.size > 0;
+    return this.#isBehind(missing) || (mayQueue && this.#isQueued(missing));
   }
 
   /** The rest of a replay may still cancel an operation, so it must not act before then. */

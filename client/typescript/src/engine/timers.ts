@@ -1,6 +1,5 @@
 // Gives the plain timers of a handler or step the same place among its outcomes in every pass.
 import { AsyncResource } from "node:async_hooks";
-import { noteRinging } from "../failure/own-timeouts.js";
 import { warn } from "../failures.js";
 import type { Latch } from "../latch.js";
 import type { History } from "./history.js";
@@ -118,7 +117,6 @@ export class Timers {
     const place = wait && executorPlace();
     const call = () => {
       this.#pending.delete(timer);
-      if (this.prefix) noteRinging();
       // Its owner can still refresh it.
       Object.assign(timer, { _onTimeout: callback, _idleTimeout: millis });
       const ring = () => callback.apply(timer, timer._timerArgs ?? []);

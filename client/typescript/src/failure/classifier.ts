@@ -7,7 +7,6 @@ import {
   RetryAfter,
 } from "../errors.js";
 import { type Classification, Kind, ofStatus } from "./classification.js";
-import { isOwnTimeout } from "./own-timeouts.js";
 import { attempt, classNames, get, retryAfterOf, statusOf, text } from "./responses.js";
 
 // Patterns for names and codes. HTTP libraries share no base classes.
@@ -16,6 +15,7 @@ const LOST_RESPONSE =
   /timeout|AbortError|ERR_CANCELED|ETIMEDOUT|ECONNRESET|ECONNABORTED|EPIPE|UND_ERR_(SOCKET|RES_)|PREMATURE_CLOSE|ERR_HTTP2|HPE_|HTTPParserError|ConnectionError/i;
 const EARLY_END =
   /^(request ended without|stream ended without producing a (Message|Chat)|missing finish_reason)/;
+const OWN_TIMEOUT = /^(?!.*connect).*timed?[ -]?out/i;
 const UNDECODABLE = /ERR_BAD_RESPONSE|SyntaxError|Z_(DATA|BUF)_ERROR/;
 
 const CAUSES_MAX = 20;
@@ -119,6 +119,7 @@ function judge(error: unknown): Classification | undefined {
   // Only the stack shows that the error comes from `response.json()`.
   if (UNDECODABLE.test(names))
     return /undici|ParseResponse|internal.parse/.test(text(error, "stack")) ? UNKNOWN : SUSPECT;
-  if (isOwnTimeout(error)) return UNKNOWN;
+  // JavaScript has no class for a timeout, so a race with a timer often rejects with a plain Error.
+  if (OWN_TIMEOUT.test(message) && text(error, "stack").includes("_onTimeout")) return UNKNOWN;
   return syscall ? SUSPECT : undefined;
 }

@@ -8,7 +8,7 @@ import { pb } from "../protocol/index.js";
 import { now } from "../time.js";
 import { Passes } from "./passes.js";
 
-// A fair random branch survives this many replays once in a million checks.
+// A fair random branch survives this many replays once in a million checks. Slow handlers get fewer.
 const FINAL_REPLAYS = 20;
 
 export const INTERRUPTIONS = ["end", "entry", "response"] as const;
