@@ -201,18 +201,22 @@ async def test_a_held_deadline_expires_at_last_and_spares_the_steps_timeout(app)
 async def test_the_deadlines_of_a_step_keep_no_results_alive(app):
     alive = weakref.WeakSet()
 
-    async def fetch(seconds):
+    async def fetch(answered):
         async with asyncio.timeout(30):
-            await asyncio.sleep(seconds)
+            await answered.wait()
         alive.add(body := asyncio.Event())
         return body
 
-    async def lane(seconds):
-        for _ in range(50):
-            await asyncio.create_task(fetch(seconds))
-
     async def crawl():
-        await asyncio.gather(*(lane(0.005 + number / 1000) for number in range(20)))
+        earlier = asyncio.Event()
+        for _ in range(1000):
+            # Each deadline begins before the one before it ends.
+            task = asyncio.create_task(fetch(answered := asyncio.Event()))
+            await asyncio.sleep(0)
+            earlier.set()
+            earlier = answered
+        earlier.set()
+        await task
         gc.collect()
         return len(alive)
 
