@@ -61,7 +61,7 @@ cases(0, {
     const reject = (message: string) =>
       new Promise((_, no) => setTimeout(() => no(new Error(message)), 5));
     const results = await Promise.all([
-      outcome(() => reject("timed out")),
+      outcome(() => reject("Connect transfer timed out")),
       outcome(() => reject("Timeout after 5 ms").finally(() => setImmediate())),
       outcome(() => reject("timeout exceeded when trying to connect")),
       outcome(() => reject("declined")),

@@ -159,10 +159,19 @@ export class Trial {
       return idempotencyKey;
     };
     for (const lost of this.lost) lost.repeated ||= lost.idempotencyKey === idempotencyKey;
-    const result = await body(Object.defineProperty(call, "idempotencyKey", { get }));
     // Only a crash loses the changes of an agent's tool, and with them those that build on them.
-    const changedData = live.history.entries.has(`${key}/changes-${call.number}`);
+    const changes = `${key}/changes-${call.number}`;
     const effect = live.scheduler.operations.get(key)!;
+    let result;
+    try {
+      result = await body(Object.defineProperty(call, "idempotencyKey", { get }));
+    } catch (error) {
+      const isHeld = [effect, ...ownersOf(effect)].some(({ held }) => held);
+      if (this.#crashed !== live || isHeld || !live.history.entries.has(changes)) throw error;
+      effect.stopped.set();
+      throw Object.assign(retry(), { cause: new EffectUnknown() });
+    }
+    const changedData = live.history.entries.has(changes);
     // A crash would leave the enclosing effect without a true result to answer a question with.
     if (changedData && ownersOf(effect).some(({ held }) => held)) return result;
     const chosen = this.#reach("response", live, key, `a lost response of effect '${key}'`);

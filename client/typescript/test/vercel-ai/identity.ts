@@ -252,3 +252,26 @@ test(
     ).check(task, undefined, { invariant: (notes) => assert.deepEqual(notes.toSorted(), names) });
   },
 );
+
+test("a tool that appends passes server.check beside one that fails", async (t) => {
+  const task = new App().task("notes", (run) =>
+    callers.run(run, async () => {
+      const notes: string[] = [];
+      const note = (name: string) =>
+        action(async () => {
+          await new Promise((resolve) => setTimeout(resolve, name === "a" ? 10 : 200));
+          if (name === "b") throw new Error("no such item");
+          notes.push(name);
+          return "noted";
+        });
+      await generate({
+        ...loop,
+        model: scripted(["a", "b"]),
+        tools: { a: note("a"), b: note("b") },
+      });
+      return notes;
+    }),
+  );
+  const server = await testServer(t);
+  await server.check(task, undefined, { invariant: (notes) => assert.deepEqual(notes, ["a"]) });
+});
