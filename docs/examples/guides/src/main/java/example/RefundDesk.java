@@ -94,7 +94,9 @@ public final class RefundDesk {
     CompletableFuture<ChatResponse> response = new CompletableFuture<>();
     AiServices.builder(StreamingClerk.class)
         .streamingChatModel(
-            new RecordedStreamingModel(run.untyped(), "model", model, policy).saying())
+            new RecordedStreamingModel(run.untyped(), "model", model, policy)
+                .requiringFinishReason()
+                .saying())
         .tools(RecordedTools.list(run.untyped(), EffectPolicy.REPEAT, new Tools(run, bank)))
         .toolExecutionErrorHandler(ToolExecutionErrorHandler.failInvocationUnlessVisibleToLlm())
         .executeToolsConcurrently()

@@ -55,6 +55,7 @@ public final class RecordedStreamingModel implements StreamingChatModel {
   private final StreamingChatModel model;
   private final RecordedModel recorded;
   private volatile Consumer<String> onText = text -> {};
+  private volatile boolean requiresFinishReason;
 
   /**
    * @param name distinguishes it from the run's other models
@@ -74,6 +75,15 @@ public final class RecordedStreamingModel implements StreamingChatModel {
   /** Writes the model's text to the run's output as it arrives. Returns this model. */
   public RecordedStreamingModel saying() {
     onText = run::say;
+    return this;
+  }
+
+  /**
+   * Retries every stream that ends without a finish reason. By default, that happens only after the
+   * model object has sent one. Returns this model.
+   */
+  public RecordedStreamingModel requiringFinishReason() {
+    requiresFinishReason = true;
     return this;
   }
 
@@ -107,9 +117,10 @@ public final class RecordedStreamingModel implements StreamingChatModel {
     ChatResponse response = reader.read(onText);
     if (response.finishReason() != null) {
       FINISHING.put(model, true);
-    } else if (response.id() != null
-        && response.tokenUsage() == null
-        && FINISHING.containsKey(model)) {
+    } else if (requiresFinishReason
+        || (response.id() != null
+            && response.tokenUsage() == null
+            && FINISHING.containsKey(model))) {
       throw new UncheckedIOException(
           new EOFException("the model's stream ended without a finish reason"));
     }

@@ -262,8 +262,10 @@ class LangChain4jOutageTest extends WorkflowTestBase {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void shouldRepeatAStreamThatLacksItsUsualFinishReason(boolean usual) throws Exception {
+  @CsvSource({"false, false", "true, false", "true, true"})
+  void shouldRepeatAStreamThatLacksItsUsualFinishReason(boolean usual, boolean required)
+      throws Exception {
+    int cut = required ? 1 : 2;
     StreamingChatModel model =
         new StreamingChatModel() {
           @Override
@@ -273,17 +275,18 @@ class LangChain4jOutageTest extends WorkflowTestBase {
                 ChatResponse.builder()
                     .id("id")
                     .aiMessage(AiMessage.from("text"))
-                    .finishReason(usual && calls.size() != 2 ? FinishReason.STOP : null)
+                    .finishReason(usual && calls.size() != cut ? FinishReason.STOP : null)
                     .build());
           }
         };
     start(
             (run, input) -> {
-              Clerk clerk =
-                  AiServices.create(
-                      Clerk.class,
-                      new RecordedStreamingModel(
-                          run.untyped(), "stream", model, EffectPolicy.REPEAT));
+              RecordedStreamingModel recorded =
+                  new RecordedStreamingModel(run.untyped(), "stream", model, EffectPolicy.REPEAT);
+              if (required) {
+                recorded.requiringFinishReason();
+              }
+              Clerk clerk = AiServices.create(Clerk.class, recorded);
               Stream.of("one", "two").forEach(text -> clerk.stream(text).ignoreErrors().start());
               return "";
             })
