@@ -35,9 +35,9 @@ final class ScriptedModel implements AutoCloseable {
       String request = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
       requests.add(request);
       int messages = request.split("\"role\"").length - 1;
-      boolean tools = request.contains("\"tools\"");
+      boolean calls = request.contains("\"tools\"") && messages < 5;
       String message =
-          tools && messages < 5
+          calls
               ? "'tool_calls':[{'id':'c%d','type':'function','function':{'name':'%s','arguments':'{\\'order\\':\\'17\\',\\'cents\\':950}'}}]"
                   .formatted(messages, messages == 1 ? "research" : "refund")
               : "'content':'read " + messages + "'";
@@ -47,7 +47,9 @@ final class ScriptedModel implements AutoCloseable {
           .write(
               ("{'choices':[{'message':{'role':'assistant',"
                       + message
-                      + "}}],'usage':{'total_tokens':100}}")
+                      + "},'finish_reason':'"
+                      + (calls ? "tool_calls" : "stop")
+                      + "'}],'usage':{'total_tokens':100}}")
                   .replace('\'', '"')
                   .getBytes(StandardCharsets.UTF_8));
     }
