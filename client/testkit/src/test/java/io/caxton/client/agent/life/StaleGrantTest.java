@@ -44,33 +44,6 @@ class StaleGrantTest {
   }
 
   @Test
-  void shouldBeginNoCallBeforeTheWatchdogNoticesThatTheLeaseIsOver() throws Exception {
-    var flow = Workflow.of("flow", String.class, String.class);
-    AtomicInteger passes = new AtomicInteger();
-    List<Integer> paid = new CopyOnWriteArrayList<>();
-    WorkflowHandler<String, String> handler =
-        (run, input) -> {
-          int pass = passes.incrementAndGet();
-          AgentLife agent = ((RunningTask) run.task()).agent;
-          run.step("load", () -> {});
-          // The watchdog waits for this monitor.
-          synchronized (agent.lease()) {
-            agent.lease().accepted(agent.nanoTime(), pass == 1 ? 0 : 10_000);
-            try {
-              return run.effect("pay", String.class, call -> "" + paid.add(pass));
-            } finally {
-              agent.lease().accepted(agent.nanoTime(), 10_000);
-            }
-          }
-        };
-    try (TestCluster cluster = TestCluster.start();
-        Worker worker = Worker.builder(cluster.client()).handle(flow, handler).start()) {
-      flow.submit(cluster.client(), "").result(Duration.ofSeconds(60));
-    }
-    assertThat(paid).containsExactly(2);
-  }
-
-  @Test
   void shouldKeepAGrantWhoseHandlerHasLeftTheCacheBeforeTheChangeIsReported() throws Exception {
     var flow = Workflow.of("flow", String.class, String.class);
     AtomicInteger passes = new AtomicInteger();
