@@ -59,5 +59,6 @@ def test_the_checker_finds_the_faults_of_a_release(sdk, tmp_path):
 def test_plain_programs_raise_no_false_alarm(sdk, tmp_path):
     plain = f"{RELEASE} --sdk {sdk} --plain --programs 600 --concurrency 50"
     assert_lawful(f"{plain} --faults none budget+quota response failover", tmp_path)
-    # In this release, a failure ends the doubt that the loss of a worker has caused.
-    assert_lawful(f"{plain} --faults kill sigterm lease --without fail", tmp_path)
+    # In this release, a failure ends the doubt that the loss of a worker has caused,
+    # and a frozen worker can begin a call after its lease has ended.
+    assert_lawful(f"{plain} --faults kill sigterm --without fail", tmp_path)
