@@ -61,13 +61,14 @@ cases(0, {
     const reject = (message: string) =>
       new Promise((_, no) => setTimeout(() => no(new Error(message)), 5));
     const results = await Promise.all([
-      outcome(() => reject("Connect transfer timed out")),
+      outcome(() => reject("Request to connect.example.com timed out")),
+      outcome(() => reject("POST /pay failed:\nConnection timed out")),
       outcome(() => reject("Timeout after 5 ms").finally(() => setImmediate())),
       outcome(() => reject("timeout exceeded when trying to connect")),
       outcome(() => reject("declined")),
       outcome(() => sleep(5).then(() => Promise.reject(new Error("invalid timeout")))),
     ]);
-    assert.deepEqual(results, ["paid", "paid", "fallback", "fallback", "fallback"]);
+    assert.deepEqual(results, ["paid", "paid", "paid", "fallback", "fallback", "fallback"]);
   },
 
   async "a timeout leaves a signal to its other reader"({ call, signal }) {
