@@ -141,4 +141,23 @@ cases(0, {
     });
     assert.deepEqual(paid, ["primary"]);
   },
+
+  async "long: a step's deadline waits while another run makes the same call"({ call }) {
+    const paid: string[] = [];
+    const retried = gate();
+    const other = retried.opened.then(() =>
+      call((run) => run.step("tool", () => run.effect("primary", () => sleep(11_000)))),
+    );
+    let tries = 0;
+    await call((run) => {
+      const tool = async () => {
+        if (tries++) retried.open();
+        await payOrFallBack(run, paid, tries > 1 ? other.then(() => {}) : Promise.resolve(), 2000);
+        if (tries === 1) throw new Error("once more");
+      };
+      return run.step("tool", tool, { backoff: 0 });
+    });
+    await other;
+    assert.deepEqual(paid, ["primary"]);
+  },
 });

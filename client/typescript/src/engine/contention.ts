@@ -37,10 +37,17 @@ export function isBusy(waited: number): boolean {
 
 /** Whether other runs are passing a limiter at which the watched operation may wait. */
 export function isQueued(key: string, history: object, waited: number): boolean {
+  return waited <= SAME_KEY_MILLIS_MAX && (isBusy(waited) || isInUse(key, history, waited));
+}
+
+/** The same for the first operation of a step, which may instead wait for the step's own I/O. */
+export function isQueuedFirst(key: string, history: object, waited: number): boolean {
+  return waited < OTHER_KEY_MILLIS_MAX && isInUse(key, history, waited);
+}
+
+function isInUse(key: string, history: object, waited: number): boolean {
   const name = nameOf(key);
   const recently = now() - Math.min(waited, QUIET_MILLIS);
-  if (waited > SAME_KEY_MILLIS_MAX) return false;
-  if (isBusy(waited)) return true;
   if (begunAt.get(name)! > recently) return true;
   for (const call of calls) {
     if (call.scope.invocation.history === history || nameOf(call.key) !== name) continue;

@@ -2,7 +2,7 @@
 import { Latch } from "../latch.js";
 import { pb } from "../protocol/index.js";
 import { now } from "../time.js";
-import { isBusy, isQueued, nameOf, noteBegun, watch } from "./contention.js";
+import { isBusy, isQueued, isQueuedFirst, nameOf, noteBegun, watch } from "./contention.js";
 import type { Entry, History } from "./history.js";
 import * as loweredLimits from "./lowered-limits.js";
 import { PassedBranches } from "./passed-branches.js";
@@ -182,9 +182,10 @@ export class DeliveryQueue<T extends Ticket> {
       ? (origin.turn - turn || origin.lagMillis - lagMillis) > 0
       : guarded?.admitted?.done === false;
     if (!(stalled || timerMillis === millis) || lagMillis >= millis) return false;
-    // Before its first operation, a step is more likely to wait for its own I/O than for a limiter.
-    const mayQueue = !this.prefix || this.begun.size > 0;
-    return this.#isBehind(missing) || (mayQueue && this.#isQueued(missing));
+    if (this.#isBehind(missing)) return true;
+    return this.prefix && !this.begun.size
+      ? isQueuedFirst(missing.key, this.history, now() - this.#behindSince)
+      : this.#isQueued(missing);
   }
 
   /** The rest of a replay may still cancel an operation, so it must not act before then. */

@@ -48,8 +48,13 @@ def is_queued(key: str, history: object, waited: float) -> bool:
     """Whether other runs are passing a limiter at which the watched operation may wait."""
     if waited > _SAME_KEY_SECONDS_MAX or "caxton-" in key:
         return False
+    return is_busy(waited) or is_in_use(key, history, waited)
+
+
+def is_in_use(key: str, history: object, waited: float) -> bool:
+    """Whether other runs have lately run an operation with the same name."""
     name, recently = name_of(key), time.monotonic() - min(waited, _QUIET_SECONDS)
-    if is_busy(waited) or _begun_at.get(name, -math.inf) > recently:
+    if _begun_at.get(name, -math.inf) > recently:
         return True
     others = (call for call in list(calls) if call.scope.history is not history)
     if running := any(name_of(call.key) == name for call in others):

@@ -2,12 +2,14 @@
 
 import time
 
+from caxton._engine import contention
 from caxton._engine.places import Detour
 from caxton._engine.scope import Operation, Scope
 
 TOLERANCE_MILLIS = 10
 # The deadline may also be another one of the same length, which limits the step's own I/O.
 _HOLD_SECONDS = 5
+_QUEUED_SECONDS = 60
 _PRUNED_AT_MIN = 8
 
 
@@ -15,7 +17,7 @@ class EarlyDeadlines:
     """The deadlines that a step sets before its first operation. Their ends are not recorded."""
 
     _has_expired = False
-    _held_until = 0.0
+    _held_since = 0.0
     _pruned_at = _PRUNED_AT_MIN
 
     def __init__(self, scope: Scope) -> None:
@@ -37,12 +39,16 @@ class EarlyDeadlines:
 
     def holds(self, deadline: Detour) -> bool:
         """Call this when the time is up. The operation may now be queuing at a limiter."""
-        entries = self._scope.history.begun_in(self._scope.prefix)
+        history = self._scope.history
+        entries = history.begun_in(self._scope.prefix)
         millis = entries[0].origin.timer_millis if entries else 0
         if millis and abs(millis - (deadline.millis or 0)) <= TOLERANCE_MILLIS:
-            self._held_until = self._held_until or time.monotonic() + _HOLD_SECONDS
-            if time.monotonic() < self._held_until:
-                self._scope.waited_until = time.monotonic()
+            self._held_since = self._held_since or time.monotonic()
+            waited = time.monotonic() - self._held_since
+            contention.watch(entries[0].key)
+            is_queued = contention.is_in_use(entries[0].key, history, waited)
+            if waited < (_QUEUED_SECONDS if is_queued else _HOLD_SECONDS):
+                self._scope.note_wait()
                 return True
         self._has_expired = True
         return False
