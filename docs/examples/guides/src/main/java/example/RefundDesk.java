@@ -53,7 +53,9 @@ public final class RefundDesk {
       if (!run.approve("approval", "Refund order " + order + "?", cents)) {
         return "refused";
       }
-      return run.effect("pay", String.class, call -> bank.pay(call.idempotencyKey(), order, cents));
+      EffectPolicy retried = EffectPolicy.REPEAT.tries(5, Duration.ofSeconds(1));
+      return run.effect(
+          "pay", String.class, retried, call -> bank.pay(call.idempotencyKey(), order, cents));
     }
   }
 
