@@ -292,7 +292,8 @@ final class Invocation {
       scope.incomplete = true;
       if (Thread.currentThread().equals(root.main)) {
         unwinding.complete(null);
-      } else if (ThreadScope.current().in(this).isEmpty()) {
+      } else if (scope.isRoot() && ThreadScope.current().in(this).isEmpty()) {
+        // A thread that leaves a step or effect works for no other try.
         foreignWaits.exit();
       }
       return scheduler.ended.isDone()
