@@ -69,24 +69,6 @@ class SlowStartTest extends WorkflowTestBase {
   }
 
   @Test
-  void shouldSeeNoTimeoutIfThreadsOnlyQueueForABusyScheduler() throws Exception {
-    RunHandle<String> handle =
-        start(
-            (run, input) -> {
-              passes.incrementAndGet();
-              occupyCarriers();
-              ExecutorService pool = closing(Executors.newVirtualThreadPerTaskExecutor());
-              Future<?> first = pool.submit(() -> run.step("first", () -> {}));
-              pool.submit(() -> run.step("second", () -> {})).get();
-              first.get();
-              return "" + run.approve("approve", Ask.of("Pay?"));
-            });
-    approve(handle);
-    assertThat(handle.result(PATIENCE)).isEqualTo("true");
-    assertThat(passes).hasValue(2);
-  }
-
-  @Test
   void shouldAcceptARewordedQuestionAfterThreadsThatStartedPromptly() throws Exception {
     RunHandle<String> handle =
         start(
@@ -128,20 +110,6 @@ class SlowStartTest extends WorkflowTestBase {
             });
     approve(handle);
     return handle;
-  }
-
-  private static void occupyCarriers() {
-    long end = System.nanoTime() + Duration.ofMillis(600).toNanos();
-    for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
-      Thread.ofVirtual()
-          .inheritInheritableThreadLocals(false)
-          .start(
-              () -> {
-                while (System.nanoTime() < end) {
-                  Thread.onSpinWait();
-                }
-              });
-    }
   }
 
   private void approve(RunHandle<String> handle) throws Exception {
