@@ -62,7 +62,7 @@ cases(0, {
       new Promise((_, no) => setTimeout(() => no(new Error(message)), 5));
     const results = await Promise.all([
       outcome(() => reject("Request to connect.example.com timed out")),
-      outcome(() => reject("POST /pay failed:\nConnection timed out")),
+      outcome(() => reject("Error:\nConnection timed out.\nUnable to connect?")),
       outcome(() => reject("Timeout after 5 ms").finally(() => setImmediate())),
       outcome(() => reject("timeout exceeded when trying to connect")),
       outcome(() => reject("declined")),

@@ -15,7 +15,7 @@ const LOST_RESPONSE =
   /timeout|AbortError|ERR_CANCELED|ETIMEDOUT|ECONNRESET|ECONNABORTED|EPIPE|UND_ERR_(SOCKET|RES_)|PREMATURE_CLOSE|ERR_HTTP2|HPE_|HTTPParserError|ConnectionError/i;
 const EARLY_END =
   /^(request ended without|stream ended without producing a (Message|Chat)|missing finish_reason)/;
-const OWN_TIMEOUT = /^(?!.*to connect(?![\w.-]*\w)).*timed?[ -]?out/is;
+const OWN_TIMEOUT = /^(?![^\n]*to connect(?![\w.-]*\w)).*timed?[ -]?out/is;
 const UNDECODABLE = /ERR_BAD_RESPONSE|SyntaxError|Z_(DATA|BUF)_ERROR/;
 
 const CAUSES_MAX = 20;
