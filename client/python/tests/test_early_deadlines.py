@@ -79,6 +79,49 @@ async def test_a_deadline_is_held_while_another_run_makes_the_same_call(app):
     assert paid == ["primary"]
 
 
+@pytest.mark.long
+async def test_a_siblings_call_holds_it_too_as_well_as_the_deadline_around_it(app):
+    paid, tries, limiter = [], [], asyncio.Semaphore()
+
+    @app.task
+    async def buy(run: Run):
+        async def primary(pay):
+            async with limiter:
+                await run.effect("primary", pay)
+
+        async def ann():
+            tries.append(None)
+            try:
+                await asyncio.wait_for(primary(lambda _: paid.append("primary")), 2)
+            except asyncio.TimeoutError:
+                paid.append("fallback")
+            if len(tries) == 1:
+                raise ConnectionError
+
+        async def bob():
+            await primary(lambda _: asyncio.sleep(11))
+
+        async def limited():
+            try:
+                await asyncio.wait_for(run.step("tool-ann", ann, backoff=1), 6)
+            except asyncio.TimeoutError:
+                paid.append("outer fallback")
+
+        async def later():
+            await run.step("wait", has_paid)
+            await run.step("tool-bob", bob)
+
+        await asyncio.gather(limited(), later())
+
+    async def has_paid():
+        while not paid:
+            await asyncio.sleep(0.01)
+
+    async with app.worker():
+        await buy.call()
+    assert paid == ["primary"] and len(tries) == 2
+
+
 async def test_a_held_deadline_expires_at_last_and_spares_the_steps_timeouts(app):
     tries = []
 

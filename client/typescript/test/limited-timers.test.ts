@@ -160,4 +160,24 @@ cases(0, {
     await other;
     assert.deepEqual(paid, ["primary"]);
   },
+
+  async "long: a sibling's call holds it too, as well as the timers around and after it"({ call }) {
+    const paid: string[] = [];
+    await call(async (run) => {
+      const slow = run.step("tool-bob", () => run.effect("primary", () => sleep(14_000)));
+      let tries = 0;
+      const tool = async () => {
+        await payOrFallBack(run, paid, tries++ ? queued(11_000) : Promise.resolve(), 2000);
+        const turn = tries > 1 ? queued(3000) : Promise.resolve();
+        const next = turn.then(() => run.effect("next", () => paid.push("next")));
+        if (!(await Promise.race([next, sleep(2000)]))) paid.push("late");
+        if (tries === 1) throw new Error("once more");
+        return true;
+      };
+      if (!(await Promise.race([run.step("tool-ann", tool, { backoff: 0 }), sleep(6000)])))
+        paid.push("outer fallback");
+      await slow;
+    });
+    assert.deepEqual(paid, ["primary", "next"]);
+  },
 });

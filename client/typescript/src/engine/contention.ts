@@ -37,17 +37,10 @@ export function isBusy(waited: number): boolean {
 
 /** Whether other runs are passing a limiter at which the watched operation may wait. */
 export function isQueued(key: string, history: object, waited: number): boolean {
-  return waited <= SAME_KEY_MILLIS_MAX && (isBusy(waited) || isInUse(key, history, waited));
-}
-
-/** The same for the first operation of a step, which may instead wait for the step's own I/O. */
-export function isQueuedFirst(key: string, history: object, waited: number): boolean {
-  return waited < OTHER_KEY_MILLIS_MAX && isInUse(key, history, waited);
-}
-
-function isInUse(key: string, history: object, waited: number): boolean {
   const name = nameOf(key);
   const recently = now() - Math.min(waited, QUIET_MILLIS);
+  if (waited > SAME_KEY_MILLIS_MAX) return false;
+  if (isBusy(waited)) return true;
   if (begunAt.get(name)! > recently) return true;
   for (const call of calls) {
     if (call.scope.invocation.history === history || nameOf(call.key) !== name) continue;
@@ -55,4 +48,14 @@ function isInUse(key: string, history: object, waited: number): boolean {
     return true;
   }
   return false;
+}
+
+/** The same for a step's first operation, which may instead wait for the step's own I/O. */
+export function isQueuedFirst(key: string, waited: number): boolean {
+  // The keys of the enclosing steps often contain ids.
+  const own = (each: string) => nameOf(each.slice(each.lastIndexOf("/") + 1));
+  if ([...calls].some((call) => own(call.key) === own(key) && !key.startsWith(`${call.key}/`)))
+    begunAt.set(nameOf(key), now());
+  const recently = now() - Math.min(waited, QUIET_MILLIS);
+  return waited < OTHER_KEY_MILLIS_MAX && begunAt.get(nameOf(key))! > recently;
 }

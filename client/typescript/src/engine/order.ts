@@ -183,9 +183,8 @@ export class DeliveryQueue<T extends Ticket> {
       : guarded?.admitted?.done === false;
     if (!(stalled || timerMillis === millis) || lagMillis >= millis) return false;
     if (this.#isBehind(missing)) return true;
-    return this.prefix && !this.begun.size
-      ? isQueuedFirst(missing.key, this.history, now() - this.#behindSince)
-      : this.#isQueued(missing);
+    if (!this.prefix || this.begun.size) return this.#isQueued(missing);
+    return (this.#queued = isQueuedFirst(missing.key, now() - this.#behindSince));
   }
 
   /** The rest of a replay may still cancel an operation, so it must not act before then. */

@@ -48,15 +48,21 @@ def is_queued(key: str, history: object, waited: float) -> bool:
     """Whether other runs are passing a limiter at which the watched operation may wait."""
     if waited > _SAME_KEY_SECONDS_MAX or "caxton-" in key:
         return False
-    return is_busy(waited) or is_in_use(key, history, waited)
-
-
-def is_in_use(key: str, history: object, waited: float) -> bool:
-    """Whether other runs have lately run an operation with the same name."""
     name, recently = name_of(key), time.monotonic() - min(waited, _QUIET_SECONDS)
-    if _begun_at.get(name, -math.inf) > recently:
+    if is_busy(waited) or _begun_at.get(name, -math.inf) > recently:
         return True
     others = (call for call in list(calls) if call.scope.history is not history)
     if running := any(name_of(call.key) == name for call in others):
         _begun_at[name] = time.monotonic()
     return running
+
+
+def is_queued_first(key: str, waited: float) -> bool:
+    """The same for a step's first operation, which may instead wait for the step's own I/O."""
+    # The keys of the enclosing steps often contain ids.
+    own, name = name_of(key.rpartition("/")[2]), name_of(key)
+    others = (call.key for call in calls.copy() if not key.startswith(call.key + "/"))
+    if any(name_of(each.rpartition("/")[2]) == own for each in others):
+        _begun_at[name] = time.monotonic()
+    recently = time.monotonic() - min(waited, _QUIET_SECONDS)
+    return waited < _OTHER_KEY_SECONDS_MAX and _begun_at.get(name, -math.inf) > recently

@@ -9,7 +9,6 @@ from caxton._engine.scope import Operation, Scope
 TOLERANCE_MILLIS = 10
 # The deadline may also be another one of the same length, which limits the step's own I/O.
 _HOLD_SECONDS = 5
-_QUEUED_SECONDS = 60
 _PRUNED_AT_MIN = 8
 
 
@@ -39,16 +38,14 @@ class EarlyDeadlines:
 
     def holds(self, deadline: Detour) -> bool:
         """Call this when the time is up. The operation may now be queuing at a limiter."""
-        history = self._scope.history
-        entries = history.begun_in(self._scope.prefix)
+        entries = self._scope.history.begun_in(self._scope.prefix)
         millis = entries[0].origin.timer_millis if entries else 0
         if millis and abs(millis - (deadline.millis or 0)) <= TOLERANCE_MILLIS:
             self._held_since = self._held_since or time.monotonic()
             waited = time.monotonic() - self._held_since
             contention.watch(entries[0].key)
-            is_queued = contention.is_in_use(entries[0].key, history, waited)
-            if waited < (_QUEUED_SECONDS if is_queued else _HOLD_SECONDS):
-                self._scope.note_wait()
+            if contention.is_queued_first(entries[0].key, waited) or waited < _HOLD_SECONDS:
+                self._scope.note_hold()
                 return True
         self._has_expired = True
         return False
