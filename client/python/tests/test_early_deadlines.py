@@ -42,15 +42,20 @@ async def test_a_steps_deadline_ends_alike_if_its_first_call_queues(app, first, 
 
 
 @pytest.mark.long
-async def test_a_deadline_is_held_while_another_run_makes_the_same_call(app):
+@pytest.mark.parametrize("is_sibling", [False, True])
+async def test_a_deadline_is_held_while_another_step_makes_the_same_call(app, is_sibling):
     paid, tries, limiter = [], [], asyncio.Semaphore()
     has_paid, is_taken = asyncio.Event(), asyncio.Event()
 
-    @app.task
-    async def other(run: Run):
+    async def occupy(run):
+        await has_paid.wait()
         async with limiter:
             is_taken.set()
-            await run.step("tool", lambda: run.effect("primary", lambda _: asyncio.sleep(11)))
+            await run.effect("primary", lambda _: asyncio.sleep(11))
+
+    @app.task
+    async def other(run: Run):
+        await run.step("tool-bob", lambda: occupy(run))
 
     @app.task
     async def buy(run: Run):
@@ -70,56 +75,41 @@ async def test_a_deadline_is_held_while_another_run_makes_the_same_call(app):
                 has_paid.set()
                 raise ConnectionError
 
-        await run.step("tool", tool, backoff=0)
+        siblings = [run.step("tool-bob", lambda: occupy(run))] if is_sibling else []
+        await asyncio.gather(run.step("tool-ann", tool, backoff=0, timeout=5), *siblings)
 
     async with app.worker():
-        bought = await buy.submit()
-        await has_paid.wait()
-        await asyncio.gather(other.call(), bought.result(60))
-    assert paid == ["primary"]
+        await asyncio.gather(buy.call(), *([] if is_sibling else [other.call()]))
+    assert paid == ["primary"] and len(tries) == 2
 
 
 @pytest.mark.long
-async def test_a_siblings_call_holds_it_too_as_well_as_the_deadline_around_it(app):
-    paid, tries, limiter = [], [], asyncio.Semaphore()
+async def test_a_hold_does_not_use_up_a_deadline_around_the_step(app):
+    tries, done = [], asyncio.Event()
 
     @app.task
-    async def buy(run: Run):
-        async def primary(pay):
-            async with limiter:
-                await run.effect("primary", pay)
+    async def other(run: Run):
+        await run.effect("pay", lambda _: done.wait())
 
-        async def ann():
+    @app.task(attempts=1)
+    async def buy(run: Run):
+        async def tool():
             tries.append(None)
-            try:
-                await asyncio.wait_for(primary(lambda _: paid.append("primary")), 2)
-            except asyncio.TimeoutError:
-                paid.append("fallback")
+            with contextlib.suppress(asyncio.TimeoutError):
+                await asyncio.wait_for(asyncio.sleep(0 if len(tries) == 1 else 3600), 2)
+            await asyncio.wait_for(run.effect("pay", lambda _: 1), 2)
             if len(tries) == 1:
                 raise ConnectionError
 
-        async def bob():
-            await primary(lambda _: asyncio.sleep(11))
-
-        async def limited():
-            try:
-                await asyncio.wait_for(run.step("tool-ann", ann, backoff=1), 6)
-            except asyncio.TimeoutError:
-                paid.append("outer fallback")
-
-        async def later():
-            await run.step("wait", has_paid)
-            await run.step("tool-bob", bob)
-
-        await asyncio.gather(limited(), later())
-
-    async def has_paid():
-        while not paid:
-            await asyncio.sleep(0.01)
+        await asyncio.wait_for(run.step("tool", tool, backoff=0), 25)
 
     async with app.worker():
-        await buy.call()
-    assert paid == ["primary"] and len(tries) == 2
+        await other.submit()
+        try:
+            await buy.call()
+        finally:
+            done.set()
+    assert len(tries) == 2
 
 
 async def test_a_held_deadline_expires_at_last_and_spares_the_steps_timeouts(app):

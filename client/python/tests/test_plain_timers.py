@@ -2,7 +2,6 @@
 
 import asyncio
 import concurrent.futures
-import contextlib
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor

@@ -161,7 +161,7 @@ cases(0, {
     assert.deepEqual(paid, ["primary"]);
   },
 
-  async "long: a sibling's call holds it too, as well as the timers around and after it"({ call }) {
+  async "long: a sibling's call holds it too, and the next one is held again"({ call }) {
     const paid: string[] = [];
     await call(async (run) => {
       const slow = run.step("tool-bob", () => run.effect("primary", () => sleep(14_000)));
@@ -172,12 +172,28 @@ cases(0, {
         const next = turn.then(() => run.effect("next", () => paid.push("next")));
         if (!(await Promise.race([next, sleep(2000)]))) paid.push("late");
         if (tries === 1) throw new Error("once more");
-        return true;
       };
-      if (!(await Promise.race([run.step("tool-ann", tool, { backoff: 0 }), sleep(6000)])))
-        paid.push("outer fallback");
-      await slow;
+      await Promise.all([slow, run.step("tool-ann", tool, { backoff: 0, timeout: 5000 })]);
     });
     assert.deepEqual(paid, ["primary", "next"]);
+  },
+
+  async "long: a hold does not use up a deadline around the step"({ call }) {
+    const done = gate();
+    const busy = call((run) => run.effect("pay", () => done.opened));
+    const winner = await call((run) => {
+      let tries = 0;
+      const tool = async () => {
+        await Promise.race([tries++ ? done.opened : Promise.resolve(), sleep(2000)]);
+        await run.effect("pay", () => 1);
+        if (tries === 1) throw new Error("once more");
+        return "tool";
+      };
+      const work = run.step("load", () => 1).then(() => run.step("tool", tool, { backoff: 0 }));
+      return Promise.race([work, sleep(25_000, "fallback")]);
+    });
+    done.open();
+    await busy;
+    assert.equal(winner, "tool");
   },
 });

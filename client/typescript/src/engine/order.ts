@@ -172,7 +172,7 @@ export class DeliveryQueue<T extends Ticket> {
   }
 
   /** Whether a timer, which may be the deadline of `guarded`, ends only because the replay waits. */
-  holdsTimer(millis: number, guarded?: T): boolean {
+  holdsTimer(millis: number, guarded: T | undefined, hasOuterTimer: boolean): boolean {
     const missing = this.#missing();
     if (!missing) return false;
     const { turn, lagMillis, timerMillis } = missing.origin;
@@ -184,7 +184,8 @@ export class DeliveryQueue<T extends Ticket> {
     if (!(stalled || timerMillis === millis) || lagMillis >= millis) return false;
     if (this.#isBehind(missing)) return true;
     if (!this.prefix || this.begun.size) return this.#isQueued(missing);
-    return (this.#queued = isQueuedFirst(missing.key, now() - this.#behindSince));
+    // A long hold could let a deadline around the step expire, and choose a fallback.
+    return (this.#queued = !hasOuterTimer && isQueuedFirst(missing.key, now() - this.#behindSince));
   }
 
   /** The rest of a replay may still cancel an operation, so it must not act before then. */

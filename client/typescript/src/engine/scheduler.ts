@@ -63,13 +63,13 @@ export class Scheduler {
         // A step that is tried again may still wait for its first operation.
         if (scope.closed || !(scope.used || this.history.hasEntriesIn(scope.prefix))) return false;
         if (this.#unsettled.has(scope) && scope.queue.isReplaying) return true;
-        const guarded = this.operations.get(key);
-        // The time for which a step's own timer is held does not count against its deadline.
-        if (guarded && guarded.heldUntil > now() - millis) return true;
-        if (!scope.queue.holdsTimer(millis, guarded)) return false;
-        scope.restartTimeouts();
-        for (let each = scope.owner; each; each = each.scope.owner) each.heldUntil = now() + millis;
-        return true;
+        const holds = scope.queue.holdsTimer(
+          millis,
+          this.operations.get(key),
+          hasOuterTimer(scope),
+        );
+        if (holds) scope.restartTimeouts();
+        return holds;
       },
       advance: () => this.advance(scope),
       write: (item) => {
@@ -304,4 +304,8 @@ export class Scheduler {
       Math.max(1, time - now()),
     );
   }
+}
+
+function hasOuterTimer({ owner }: Scope): boolean {
+  return !!owner && (!!owner.scope.timers?.hasPending() || hasOuterTimer(owner.scope));
 }

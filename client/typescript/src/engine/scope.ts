@@ -169,8 +169,6 @@ export class Operation implements Ticket {
   ready = false;
   admitted?: Latch;
   displaces?: string;
-  /** Until when a plain timer inside it is held back. */
-  heldUntil = -Infinity;
   /** The try that is running. */
   inner?: Scope;
   /** What it waits for between tries, if that may suspend the run. */

@@ -3,7 +3,6 @@
 import asyncio
 import itertools
 import json
-import time
 from collections.abc import Callable, Iterable
 from concurrent import futures
 from contextvars import Context, copy_context
@@ -179,9 +178,6 @@ class Detours:
                     return self._open(detour, missing.key)
                 if scope.queue.holds_deadline(missing):
                     return self._end_in(_HOLD_SECONDS, detour, held=True)
-            left = scope.held_at + (detour.millis or 0) / 1000 - time.monotonic()
-            if detour.deadline and left > 0:
-                return self._end_in(left, detour, held)
             if held:
                 # The time that the replay has taken does not count.
                 return self._end_in((detour.millis or 0) / 1000, detour, held=False)

@@ -44,8 +44,15 @@ class EarlyDeadlines:
             self._held_since = self._held_since or time.monotonic()
             waited = time.monotonic() - self._held_since
             contention.watch(entries[0].key)
-            if contention.is_queued_first(entries[0].key, waited) or waited < _HOLD_SECONDS:
-                self._scope.note_hold()
+            is_queued = contention.is_queued_first(entries[0].key, waited)
+            if waited < _HOLD_SECONDS or (is_queued and not _has_outer_timer(self._scope)):
+                self._scope.note_wait()
                 return True
         self._has_expired = True
         return False
+
+
+def _has_outer_timer(scope: Scope) -> bool:
+    """A long hold could let a deadline around the step expire, and choose a fallback."""
+    outer = scope.owner.scope if scope.owner else None
+    return outer is not None and (outer.activity.has_timers() or _has_outer_timer(outer))

@@ -71,8 +71,6 @@ class Scope(KeySpace):
     overlapped = False
     # When a wait for the cluster last ended inside it.
     waited_until = 0.0
-    # When a step inside it last held a deadline. Its own deadlines start again at that time.
-    held_at = -math.inf
     # The first half of a surrogate pair, with which the last streamed text ended.
     half_said = ""
     ticks: Ticks | None = None
@@ -141,12 +139,6 @@ class Scope(KeySpace):
         self.waited_until = time.monotonic()
         if self.owner:
             self.owner.scope.note_wait()
-
-    def note_hold(self) -> None:
-        self.waited_until = time.monotonic()
-        if self.owner:
-            self.owner.scope.held_at = self.waited_until
-            self.owner.scope.note_hold()
 
     def wake_all(self) -> None:
         for waiter in list(self.waiters):
