@@ -84,7 +84,8 @@ async def test_a_deadline_is_held_while_another_step_makes_the_same_call(app, is
 
 
 @pytest.mark.long
-async def test_a_hold_does_not_use_up_a_deadline_around_the_step(app):
+@pytest.mark.parametrize("where", ["around", "inside", "durable"])
+async def test_a_hold_does_not_use_up_a_later_deadline(app, where):
     tries, done = [], asyncio.Event()
 
     @app.task
@@ -101,7 +102,13 @@ async def test_a_hold_does_not_use_up_a_deadline_around_the_step(app):
             if len(tries) == 1:
                 raise ConnectionError
 
-        await asyncio.wait_for(run.step("tool", tool, backoff=0), 25)
+        if where == "around":
+            await asyncio.wait_for(run.step("tool", tool, backoff=0), 25)
+        elif where == "inside":
+            await run.step("tool", lambda: asyncio.wait_for(tool(), 25), backoff=0, tries=2)
+        else:
+            step = await run.start_step("tool", tool, backoff=0)
+            assert await run.any("first", step, await run.start_sleep("limit", 25)) is step
 
     async with app.worker():
         await other.submit()

@@ -178,22 +178,27 @@ cases(0, {
     assert.deepEqual(paid, ["primary", "next"]);
   },
 
-  async "long: a hold does not use up a deadline around the step"({ call }) {
+  async "long: a hold does not use up a later deadline"({ call }) {
     const done = gate();
     const busy = call((run) => run.effect("pay", () => done.opened));
-    const winner = await call((run) => {
-      let tries = 0;
-      const tool = async () => {
-        await Promise.race([tries++ ? done.opened : Promise.resolve(), sleep(2000)]);
-        await run.effect("pay", () => 1);
-        if (tries === 1) throw new Error("once more");
-        return "tool";
-      };
-      const work = run.step("load", () => 1).then(() => run.step("tool", tool, { backoff: 0 }));
-      return Promise.race([work, sleep(25_000, "fallback")]);
-    });
-    done.open();
+    const race = (where: string) =>
+      call((run) => {
+        let tries = 0;
+        const tool = async () => {
+          await Promise.race([tries++ ? done.opened : Promise.resolve(), sleep(2000)]);
+          await run.effect("pay", () => 1);
+          if (tries === 1) throw new Error("once more");
+          return "tool";
+        };
+        const limited = (work: () => Promise<string>) =>
+          Promise.race([where === "durable" ? run.sleep("limit", 25_000) : sleep(25_000), work()]);
+        const step = <T>(body: () => Promise<T>) => run.step("tool", body, { backoff: 0 });
+        return where === "inside"
+          ? step(() => limited(tool))
+          : limited(() => run.step("load", () => 1).then(() => step(tool)));
+      });
+    const winners = await Promise.all(["around", "inside", "durable"].map(race)).finally(done.open);
     await busy;
-    assert.equal(winner, "tool");
+    assert.deepEqual(winners, ["tool", "tool", "tool"]);
   },
 });

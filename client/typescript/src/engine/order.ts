@@ -172,7 +172,7 @@ export class DeliveryQueue<T extends Ticket> {
   }
 
   /** Whether a timer, which may be the deadline of `guarded`, ends only because the replay waits. */
-  holdsTimer(millis: number, guarded: T | undefined, hasOuterTimer: boolean): boolean {
+  holdsTimer(millis: number, guarded: T | undefined, hasLaterDeadline: () => boolean): boolean {
     const missing = this.#missing();
     if (!missing) return false;
     const { turn, lagMillis, timerMillis } = missing.origin;
@@ -184,8 +184,9 @@ export class DeliveryQueue<T extends Ticket> {
     if (!(stalled || timerMillis === millis) || lagMillis >= millis) return false;
     if (this.#isBehind(missing)) return true;
     if (!this.prefix || this.begun.size) return this.#isQueued(missing);
-    // A long hold could let a deadline around the step expire, and choose a fallback.
-    return (this.#queued = !hasOuterTimer && isQueuedFirst(missing.key, now() - this.#behindSince));
+    // A long hold could let another deadline expire, and choose a fallback.
+    this.#queued = isQueuedFirst(missing.key, now() - this.#behindSince) && !hasLaterDeadline();
+    return this.#queued;
   }
 
   /** The rest of a replay may still cancel an operation, so it must not act before then. */

@@ -63,10 +63,8 @@ export class Scheduler {
         // A step that is tried again may still wait for its first operation.
         if (scope.closed || !(scope.used || this.history.hasEntriesIn(scope.prefix))) return false;
         if (this.#unsettled.has(scope) && scope.queue.isReplaying) return true;
-        const holds = scope.queue.holdsTimer(
-          millis,
-          this.operations.get(key),
-          hasOuterTimer(scope),
+        const holds = scope.queue.holdsTimer(millis, this.operations.get(key), () =>
+          hasLaterDeadline(scope, millis),
         );
         if (holds) scope.restartTimeouts();
         return holds;
@@ -306,6 +304,10 @@ export class Scheduler {
   }
 }
 
-function hasOuterTimer({ owner }: Scope): boolean {
-  return !!owner && (!!owner.scope.timers?.hasPending() || hasOuterTimer(owner.scope));
+/** Any longer timer of the scope, and any timer or wait around it, may be a deadline. */
+function hasLaterDeadline({ owner, timers }: Scope, millis: number): boolean {
+  if (timers?.hasLonger(millis)) return true;
+  if (!owner) return false;
+  const waits = [...owner.scope.queue.open].some(({ isLocal }) => !isLocal);
+  return waits || hasLaterDeadline(owner.scope, 0);
 }

@@ -152,6 +152,10 @@ export class Timers {
     return lengths.length && Math.ceil(Math.min(...lengths));
   }
 
+  hasLonger(millis: number): boolean {
+    return [...this.#pending].some((timer) => !timer._destroyed && timer._idleTimeout > millis);
+  }
+
   hasPending(except?: Timeout): boolean {
     for (const timer of this.#pending) {
       if (timer._destroyed) this.#pending.delete(timer);

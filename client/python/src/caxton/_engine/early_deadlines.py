@@ -45,14 +45,19 @@ class EarlyDeadlines:
             waited = time.monotonic() - self._held_since
             contention.watch(entries[0].key)
             is_queued = contention.is_queued_first(entries[0].key, waited)
-            if waited < _HOLD_SECONDS or (is_queued and not _has_outer_timer(self._scope)):
+            if waited < _HOLD_SECONDS or (is_queued and not self._has_later_deadline(millis)):
                 self._scope.note_wait()
                 return True
         self._has_expired = True
         return False
 
-
-def _has_outer_timer(scope: Scope) -> bool:
-    """A long hold could let a deadline around the step expire, and choose a fallback."""
-    outer = scope.owner.scope if scope.owner else None
-    return outer is not None and (outer.activity.has_timers() or _has_outer_timer(outer))
+    def _has_later_deadline(self, millis: int) -> bool:
+        """A long hold could let it expire, and choose a fallback."""
+        scope = self._scope
+        while scope.owner:
+            scope = scope.owner.scope
+            # An open operation that is not running is a wait.
+            if scope.activity.has_timers() or not scope.running.issuperset(scope.queue.open):
+                return True
+        lengths = (each.millis or 0 for each in self._started if not each.cancelled())
+        return max(lengths, default=0) > millis + TOLERANCE_MILLIS
