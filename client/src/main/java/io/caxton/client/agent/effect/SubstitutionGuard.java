@@ -131,9 +131,11 @@ final class SubstitutionGuard {
     }
     threads.add(caller);
     update();
-    List<String> words = outerWords(effect.key);
+    // A timeout may choose between two calls that have only their item in common.
+    List<String> words =
+        TimerChoices.mayHaveTimeout() ? wordsAndItem(effect.key) : outerWords(effect.key);
     for (RecordedEffect recorded : unreached) {
-      if (Collections.disjoint(words, outerWords(recorded.getKey()))) {
+      if (Collections.disjoint(words, wordsAndItem(recorded.getKey()))) {
         continue;
       }
       if (!live.history.reached.contains(lastJoin.getKey())
@@ -157,9 +159,7 @@ final class SubstitutionGuard {
   private void checkJoin(Operation effect) {
     update();
     for (RecordedEffect recorded : unreached) {
-      if (recorded.getOrigin().getSite() == effect.origin.getSite()
-          && digits(recorded.getKey()).equals(digits(effect.key))
-          && !Collections.disjoint(outerWords(effect.key), outerWords(recorded.getKey()))) {
+      if (digits(recorded.getKey()).equals(digits(effect.key)) && mayReplace(effect, recorded)) {
         live.root
             .queue()
             .expected
@@ -167,6 +167,17 @@ final class SubstitutionGuard {
             .reject(live.root, PassedBranches.replaced(recorded, effect));
       }
     }
+  }
+
+  private static boolean mayReplace(Operation effect, RecordedEffect recorded) {
+    boolean isAlike =
+        recorded.getOrigin().getSite() == effect.origin.getSite()
+            && !Collections.disjoint(outerWords(effect.key), outerWords(recorded.getKey()));
+    return isAlike
+        || (!digits(effect.key).isEmpty()
+            && recorded.getOrigin().getSite() != 0
+            && effect.origin.getInsertedAt() > 0
+            && TimerChoices.mayHaveTimeout());
   }
 
   /**
@@ -204,7 +215,15 @@ final class SubstitutionGuard {
 
   /** These tell the items of a batch apart. */
   private static String digits(String key) {
-    return key.replaceAll("\\D", "");
+    return key.replaceAll("\\D+", " ").strip();
+  }
+
+  private static List<String> wordsAndItem(String key) {
+    List<String> words = new ArrayList<>(outerWords(key));
+    if (!digits(key).isEmpty()) {
+      words.add(digits(key));
+    }
+    return words;
   }
 
   private void report(String key, String problem) {
@@ -219,7 +238,7 @@ final class SubstitutionGuard {
   private Optional<String> omission(RecordedEffect recorded) {
     String key = recorded.getKey();
     Map<String, String> rivals = recorded.getOrigin().getInsertedAt() > 0 ? begun : Map.of();
-    for (String word : outerWords(key)) {
+    for (String word : wordsAndItem(key)) {
       String rival = inserted.getOrDefault(word, rivals.get(word));
       if (rival != null) {
         return Optional.of(describe(key, rival) + ", so both calls were made");

@@ -27,6 +27,10 @@ final class TimerChoices {
   private static final Mention FALLBACK = new Mention("completeOnTimeout");
   private static final Mention DEADLINE = new Mention("orTimeout");
 
+  /** The descriptor of {@code Future.get(long, TimeUnit)}. */
+  private static final Mention TIMED_GET =
+      new Mention("(JLjava/util/concurrent/TimeUnit;)Ljava/lang/Object;");
+
   private static final class Mention extends ClassValue<Boolean> {
     private final String method;
 
@@ -103,6 +107,10 @@ final class TimerChoices {
     } else if (before == text.hashCode()) {
       live.root.queue().expected.passed.reject(question.scope, new FinalFailure(problem));
     }
+  }
+
+  static boolean mayHaveTimeout() {
+    return TIMED_GET.isInCaller() || hasHiddenTimer();
   }
 
   static boolean hasHiddenTimer() {
