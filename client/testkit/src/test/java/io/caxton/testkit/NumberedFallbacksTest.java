@@ -9,6 +9,7 @@ import io.caxton.client.durable.RunHandle;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -18,6 +19,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntPredicate;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -49,6 +51,29 @@ class NumberedFallbacksTest extends WorkflowTestBase {
     assertThat(calls).contains("fallback-0").hasSize(items);
   }
 
+  @Test
+  void shouldAcceptAnAddedEffectIfNoThreadHasWaited() throws Exception {
+    RunHandle<String> handle =
+        start(
+            (run, input) -> {
+              run.step("warm-up", () -> {});
+              boolean isNewCode = passes.incrementAndGet() > 1;
+              Callable<String> item =
+                  () -> {
+                    if (isNewCode) {
+                      run.effect("audit-0", String.class, call -> note("audit"));
+                    }
+                    return run.effect("pay-0", String.class, call -> note("pay"));
+                  };
+              ExecutorService pool = closing(Executors.newVirtualThreadPerTaskExecutor());
+              pool.submit(item).get(5, TimeUnit.MINUTES);
+              return "" + run.approve("approve", Ask.of("Finish?"));
+            });
+    approve(handle);
+    assertThat(handle.result(PATIENCE)).isEqualTo("true");
+    assertThat(calls).containsExactly("pay", "audit");
+  }
+
   /** Item 0 is in time unless its pass is slow. The step of any other item takes too long. */
   private RunHandle<String> buy(int items, boolean isPooled, IntPredicate isSlow) throws Exception {
     var shared = (ThreadPoolExecutor) closing(Executors.newFixedThreadPool(4));
@@ -72,10 +97,14 @@ class NumberedFallbacksTest extends WorkflowTestBase {
               run.approve("approve", Ask.of("Finish?"));
               return paid.toString();
             });
+    approve(handle);
+    return handle;
+  }
+
+  private void approve(RunHandle<String> handle) throws Exception {
     var question = handle.awaitQuestion("approve", PATIENCE);
     awaitSuspended(handle, "");
     question.answer("yes");
-    return handle;
   }
 
   private String buy(DurableRun run, ExecutorService pool, int item, boolean isSlow)

@@ -1,6 +1,8 @@
 package io.caxton.client.agent.effect;
 
+import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
+import com.google.common.collect.Iterables;
 import io.caxton.client.agent.FinalFailure;
 import io.caxton.v1.EntryKind;
 import io.caxton.v1.Origin;
@@ -25,6 +27,9 @@ import java.util.WeakHashMap;
  */
 final class SubstitutionGuard {
   private static final Splitter WORDS = Splitter.onPattern("[^A-Za-z]").omitEmptyStrings();
+  private static final Splitter NUMBERS =
+      Splitter.on(CharMatcher.inRange('0', '9').negate()).omitEmptyStrings();
+  private static final long TIMEOUT_MILLIS_MIN = 250;
   private static final String REPORT = "/:o";
   private static final String ADVICE =
       ". The order in which threads get a lock must not decide which effects run. Decide that in"
@@ -131,11 +136,11 @@ final class SubstitutionGuard {
     }
     threads.add(caller);
     update();
-    // A timeout may choose between two calls that have only their item in common.
-    List<String> words =
-        TimerChoices.mayHaveTimeout() ? wordsAndItem(effect.key) : outerWords(effect.key);
+    Set<String> words = new HashSet<>(outerWords(effect.key));
     for (RecordedEffect recorded : unreached) {
-      if (Collections.disjoint(words, wordsAndItem(recorded.getKey()))) {
+      if (mayBeTimedAlternative(effect, recorded)) {
+        words.add(item(effect.key));
+      } else if (Collections.disjoint(words, outerWords(recorded.getKey()))) {
         continue;
       }
       if (!live.history.reached.contains(lastJoin.getKey())
@@ -159,7 +164,11 @@ final class SubstitutionGuard {
   private void checkJoin(Operation effect) {
     update();
     for (RecordedEffect recorded : unreached) {
-      if (digits(recorded.getKey()).equals(digits(effect.key)) && mayReplace(effect, recorded)) {
+      boolean isAlike =
+          recorded.getOrigin().getSite() == effect.origin.getSite()
+              && digits(recorded.getKey()).equals(digits(effect.key))
+              && !Collections.disjoint(outerWords(effect.key), outerWords(recorded.getKey()));
+      if (isAlike || mayBeTimedAlternative(effect, recorded)) {
         live.root
             .queue()
             .expected
@@ -169,15 +178,24 @@ final class SubstitutionGuard {
     }
   }
 
-  private static boolean mayReplace(Operation effect, RecordedEffect recorded) {
-    boolean isAlike =
-        recorded.getOrigin().getSite() == effect.origin.getSite()
-            && !Collections.disjoint(outerWords(effect.key), outerWords(recorded.getKey()));
-    return isAlike
-        || (!digits(effect.key).isEmpty()
-            && recorded.getOrigin().getSite() != 0
-            && effect.origin.getInsertedAt() > 0
-            && TimerChoices.mayHaveTimeout());
+  /** Such calls may have only their item in common, as pay-7 and fallback-7 do. */
+  private boolean mayBeTimedAlternative(Operation effect, RecordedEffect recorded) {
+    Origin before = recorded.getOrigin();
+    String item = item(effect.key);
+    if (effect.origin.getInsertedAt() == 0
+        || before.getSite() == 0
+        || item.isEmpty()
+        || !item.equals(item(recorded.getKey()))) {
+      return false;
+    }
+    int lagMillis = Math.max(effect.origin.getLagMillis(), before.getLagMillis());
+    return live.timedJoins.joiners.contains(Thread.currentThread())
+        || (lagMillis > TIMEOUT_MILLIS_MIN && TimerChoices.mayHaveTimeout());
+  }
+
+  /** Returns the last number in a key, if it has one. */
+  private static String item(String key) {
+    return Iterables.getLast(NUMBERS.split(key), "");
   }
 
   /**
@@ -215,15 +233,7 @@ final class SubstitutionGuard {
 
   /** These tell the items of a batch apart. */
   private static String digits(String key) {
-    return key.replaceAll("\\D+", " ").strip();
-  }
-
-  private static List<String> wordsAndItem(String key) {
-    List<String> words = new ArrayList<>(outerWords(key));
-    if (!digits(key).isEmpty()) {
-      words.add(digits(key));
-    }
-    return words;
+    return key.replaceAll("\\D", "");
   }
 
   private void report(String key, String problem) {
@@ -238,7 +248,11 @@ final class SubstitutionGuard {
   private Optional<String> omission(RecordedEffect recorded) {
     String key = recorded.getKey();
     Map<String, String> rivals = recorded.getOrigin().getInsertedAt() > 0 ? begun : Map.of();
-    for (String word : wordsAndItem(key)) {
+    List<String> words = new ArrayList<>(outerWords(key));
+    if (!item(key).isEmpty()) {
+      words.add(item(key));
+    }
+    for (String word : words) {
       String rival = inserted.getOrDefault(word, rivals.get(word));
       if (rival != null) {
         return Optional.of(describe(key, rival) + ", so both calls were made");

@@ -40,6 +40,9 @@ final class TimedJoins {
 
   final long begunMillis = Threads.millis();
 
+  /** The threads, apart from the handler's own, that a sample has found in a timed join. */
+  final Set<Thread> joiners = new HashSet<>();
+
   private final Invocation live;
   private final Set<String> names = new HashSet<>();
 
@@ -92,10 +95,11 @@ final class TimedJoins {
   }
 
   private void sampleParents() {
-    if (!NESTED.containsKey(live.localId())
-        && List.copyOf(live.substitutions.parents).stream()
-            .anyMatch(each -> !placeOf(each).isEmpty())) {
-      NESTED.put(live.localId(), true);
+    for (Thread parent : List.copyOf(live.substitutions.parents)) {
+      if (!joiners.contains(parent) && !placeOf(parent).isEmpty()) {
+        joiners.add(parent);
+        NESTED.put(live.localId(), true);
+      }
     }
   }
 
