@@ -146,6 +146,8 @@ class Detours:
                 if entries[timer].outcome < queue.position and timer + VOID not in entries:
                     self._live.divergence.check_lost_timeout(key)
                 queue.skip(timer)
+            elif not (turn or queue.has_begun(timer) or timer + VOID in entries):
+                self._live.scheduler.operations[key].precedes_timeout = is_started_by_handler()
 
     def _was_bypassed(self, key: str) -> bool:
         """Whether the code has met a deadline that once expired."""

@@ -223,7 +223,9 @@ class Effect:
         """Rejects a call that a replay has chosen instead of a recorded one."""
         live, operation = self.live, self.operation
         live.check_choice(operation)
-        if operation.displaces and not operation.scope.may_be_ahead():
+        if operation.displaces and (
+            operation.precedes_timeout or not operation.scope.may_be_ahead()
+        ):
             live.divergence.replay_again(
                 operation.scope, f"'{operation.displaces}' was not reached in time"
             )

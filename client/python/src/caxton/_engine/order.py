@@ -41,6 +41,8 @@ class Ticket:
     displaces = ""
     # It records an expired wait of the handler's own thread or loop.
     is_timeout = False
+    # Its thread has yet to reach a recorded timeout, and may have got past it.
+    precedes_timeout = False
     kind: int
 
     def __init__(self, key: str) -> None:
@@ -465,7 +467,9 @@ class DeliveryQueue(Generic[T]):
             if inserted and ticket in self.open and ticket.key not in self._history.entries:
                 if (missing := self.missing()) and self._displaces(ticket, missing):
                     ticket.displaces = missing.key
-                elif self.reordered and ticket.kind == pb.ENTRY_KIND_EFFECT:
+                elif ticket.kind == pb.ENTRY_KIND_EFFECT and (
+                    self.reordered or ticket.precedes_timeout
+                ):
                     ticket.displaces = self._missing_effect()
                 ticket.origin.turn = self.position + 1
                 ticket.origin.inserted_at = self._history.seen + 1
