@@ -52,6 +52,25 @@ class NumberedFallbacksTest extends WorkflowTestBase {
   }
 
   @Test
+  void shouldNotPayTheFallbackTooIfNoOperationHasFollowedTheThreads() throws Exception {
+    RunHandle<String> handle =
+        start(
+            (run, input) -> {
+              boolean isSlow = passes.incrementAndGet() == 2;
+              ExecutorService own = closing(Executors.newVirtualThreadPerTaskExecutor());
+              Future<String> first = own.submit(() -> buy(run, own, 0, isSlow));
+              own.submit(() -> buy(run, own, 1, false)).get();
+              String paid = first.get();
+              if (passes.get() == 1) {
+                throw new IllegalStateException("the first attempt ends here");
+              }
+              return paid;
+            });
+    assertThat(handle.result(PATIENCE.multipliedBy(2))).isEqualTo("ok-0");
+    assertThat(calls).containsExactly("ok-0", "fallback-1");
+  }
+
+  @Test
   void shouldAcceptAnAddedEffectIfNoThreadHasWaited() throws Exception {
     RunHandle<String> handle =
         start(

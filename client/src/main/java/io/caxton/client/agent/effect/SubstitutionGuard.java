@@ -182,10 +182,7 @@ final class SubstitutionGuard {
   private boolean mayBeTimedAlternative(Operation effect, RecordedEffect recorded) {
     Origin before = recorded.getOrigin();
     String item = item(effect.key);
-    if (effect.origin.getInsertedAt() == 0
-        || before.getSite() == 0
-        || item.isEmpty()
-        || !item.equals(item(recorded.getKey()))) {
+    if (before.getSite() == 0 || item.isEmpty() || !item.equals(item(recorded.getKey()))) {
       return false;
     }
     int lagMillis = Math.max(effect.origin.getLagMillis(), before.getLagMillis());
