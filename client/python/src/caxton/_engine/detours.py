@@ -147,7 +147,14 @@ class Detours:
                     self._live.divergence.check_lost_timeout(key)
                 queue.skip(timer)
             elif not (turn or queue.has_begun(timer) or timer + VOID in entries):
-                self._live.scheduler.operations[key].precedes_timeout = is_started_by_handler()
+                has_acted = entries[timer].outcome + 1 in self._acting_turns
+                operation = self._live.scheduler.operations[key]
+                operation.precedes_timeout |= has_acted and is_started_by_handler()
+
+    @lazy
+    def _acting_turns(self) -> set[int]:
+        entries = self._live.history.begun_in(self._scope.prefix)
+        return {each.origin.turn for each in entries if each.kind in ACTING_KINDS}
 
     def _was_bypassed(self, key: str) -> bool:
         """Whether the code has met a deadline that once expired."""

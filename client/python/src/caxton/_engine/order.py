@@ -41,7 +41,7 @@ class Ticket:
     displaces = ""
     # It records an expired wait of the handler's own thread or loop.
     is_timeout = False
-    # Its thread has yet to reach a recorded timeout, and may have got past it.
+    # Its thread may have got past a recorded timeout that an effect or child has followed.
     precedes_timeout = False
     kind: int
 
