@@ -105,9 +105,7 @@ class NumberedFallbacksTest extends WorkflowTestBase {
               List<Future<String>> jobs = new ArrayList<>();
               for (int i = 0; i < items; i++) {
                 int item = i;
-                jobs.add(
-                    own.submit(
-                        () -> buy(run, isPooled ? shared : own, item, isPassSlow)));
+                jobs.add(own.submit(() -> buy(run, isPooled ? shared : own, item, isPassSlow)));
               }
               List<String> paid = new ArrayList<>();
               for (Future<String> job : jobs) {
