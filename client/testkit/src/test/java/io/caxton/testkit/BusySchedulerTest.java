@@ -32,9 +32,7 @@ class BusySchedulerTest extends WorkflowTestBase {
               first.get();
               return "" + run.approve("approve", Ask.of("Pay?"));
             });
-    var question = handle.awaitQuestion("approve", PATIENCE);
-    awaitSuspended(handle, "");
-    question.answer("yes");
+    approve(handle);
     assertThat(handle.result(PATIENCE)).isEqualTo("true");
     assertThat(passes).hasValue(2);
   }

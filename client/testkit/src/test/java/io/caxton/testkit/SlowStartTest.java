@@ -112,12 +112,6 @@ class SlowStartTest extends WorkflowTestBase {
     return handle;
   }
 
-  private void approve(RunHandle<String> handle) throws Exception {
-    var question = handle.awaitQuestion("approve", PATIENCE);
-    awaitSuspended(handle, "");
-    question.answer("yes");
-  }
-
   private String quotes(DurableRun run, String how, long delayMillis) throws Exception {
     ExecutorService pool = closing(Executors.newVirtualThreadPerTaskExecutor());
     List<Future<String>> jobs = new ArrayList<>();

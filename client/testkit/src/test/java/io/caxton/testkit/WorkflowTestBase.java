@@ -45,6 +45,13 @@ abstract class WorkflowTestBase extends RunTestBase {
                     && task.getWaitsFor().contains(condition));
   }
 
+  /** Answers after the run has left its worker, which causes a replay. */
+  final void approve(RunHandle<String> handle) throws Exception {
+    var question = handle.awaitQuestion("approve", PATIENCE);
+    awaitSuspended(handle, "");
+    question.answer("yes");
+  }
+
   final void assertFailsOnce(RunHandle<?> handle, String... words) {
     assertThatThrownBy(() -> handle.result(PATIENCE))
         .isInstanceOf(RunFailed.class)

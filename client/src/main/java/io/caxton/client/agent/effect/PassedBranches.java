@@ -185,12 +185,7 @@ final class PassedBranches {
     if (turns.isEmpty()) {
       return;
     }
-    Invocation live = call.scope.live;
-    Operation outer =
-        live.root.running.stream()
-            .filter(each -> each.inner != null && call.scope.prefix.startsWith(each.inner.prefix))
-            .findFirst()
-            .orElse(call);
+    Operation outer = call.scope.live.root.outermost(call);
     if (suspects.contains(outer.key) && history.find(outer.key).isEmpty()) {
       rival(outer.origin).ifPresent(each -> reject(call.scope, replaced(each, outer)));
     }

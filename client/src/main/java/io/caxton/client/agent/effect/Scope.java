@@ -94,6 +94,14 @@ final class Scope {
         .flatMap(each -> Stream.concat(each.inner.tries(), Stream.of(each)));
   }
 
+  /** Returns this scope's operation that contains the given one, or else the given one. */
+  Operation outermost(Operation nested) {
+    return running.stream()
+        .filter(each -> each.inner != null && nested.scope.prefix.startsWith(each.inner.prefix))
+        .findFirst()
+        .orElse(nested);
+  }
+
   void noteWait() {
     if (!isRoot()) {
       live.root

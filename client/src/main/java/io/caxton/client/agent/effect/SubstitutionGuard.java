@@ -1,8 +1,6 @@
 package io.caxton.client.agent.effect;
 
-import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
-import com.google.common.collect.Iterables;
 import io.caxton.client.agent.FinalFailure;
 import io.caxton.v1.EntryKind;
 import io.caxton.v1.Origin;
@@ -27,9 +25,6 @@ import java.util.WeakHashMap;
  */
 final class SubstitutionGuard {
   private static final Splitter WORDS = Splitter.onPattern("[^A-Za-z]").omitEmptyStrings();
-  private static final Splitter NUMBERS =
-      Splitter.on(CharMatcher.inRange('0', '9').negate()).omitEmptyStrings();
-  private static final long TIMEOUT_MILLIS_MIN = 250;
   private static final String REPORT = "/:o";
   private static final String ADVICE =
       ". The order in which threads get a lock must not decide which effects run. Decide that in"
@@ -37,6 +32,7 @@ final class SubstitutionGuard {
           + ". If the code has changed, put the change behind run.version";
 
   private final Invocation live;
+  private final TimedAlternatives alternatives;
   private List<RecordedEffect> unreached;
 
   /** The recorded effects that threads began, by their outer words. */
@@ -57,6 +53,7 @@ final class SubstitutionGuard {
 
   SubstitutionGuard(Invocation live) {
     this.live = live;
+    alternatives = new TimedAlternatives(live);
   }
 
   private void load() {
@@ -127,7 +124,8 @@ final class SubstitutionGuard {
       afterThreads(effect.origin.getTurn());
       live.check(live.root);
     }
-    Thread caller = effect.isLocal() ? effect.caller : Thread.currentThread();
+    checkTimeout(effect);
+    Thread caller = caller(effect);
     if (isOnSideThread(effect, caller) && parents.contains(caller)) {
       checkJoin(effect);
     }
@@ -136,11 +134,9 @@ final class SubstitutionGuard {
     }
     threads.add(caller);
     update();
-    Set<String> words = new HashSet<>(outerWords(effect.key));
+    List<String> words = outerWords(effect.key);
     for (RecordedEffect recorded : unreached) {
-      if (mayBeTimedAlternative(effect, recorded)) {
-        words.add(item(effect.key));
-      } else if (Collections.disjoint(words, outerWords(recorded.getKey()))) {
+      if (Collections.disjoint(words, outerWords(recorded.getKey()))) {
         continue;
       }
       if (!live.history.reached.contains(lastJoin.getKey())
@@ -158,17 +154,30 @@ final class SubstitutionGuard {
     }
   }
 
+  private static Thread caller(Operation operation) {
+    return operation.isLocal() ? operation.caller : Thread.currentThread();
+  }
+
+  private void checkTimeout(Operation effect) {
+    Operation outer = effect.scope.isRoot() ? effect : live.root.outermost(effect);
+    Thread caller = caller(outer);
+    if (isOnSideThread(outer, caller) && live.history.find(outer.key).isEmpty()) {
+      alternatives
+          .check(outer, caller)
+          .map(FinalFailure::new)
+          .ifPresent(failure -> live.root.queue().expected.passed.reject(effect.scope, failure));
+    }
+  }
+
   /**
    * A thread that joins others may have got another winner, unless its line of code has caught up.
    */
   private void checkJoin(Operation effect) {
     update();
     for (RecordedEffect recorded : unreached) {
-      boolean isAlike =
-          recorded.getOrigin().getSite() == effect.origin.getSite()
-              && digits(recorded.getKey()).equals(digits(effect.key))
-              && !Collections.disjoint(outerWords(effect.key), outerWords(recorded.getKey()));
-      if (isAlike || mayBeTimedAlternative(effect, recorded)) {
+      if (recorded.getOrigin().getSite() == effect.origin.getSite()
+          && digits(recorded.getKey()).equals(digits(effect.key))
+          && !Collections.disjoint(outerWords(effect.key), outerWords(recorded.getKey()))) {
         live.root
             .queue()
             .expected
@@ -176,23 +185,6 @@ final class SubstitutionGuard {
             .reject(live.root, PassedBranches.replaced(recorded, effect));
       }
     }
-  }
-
-  /** Such calls may have only their item in common, as pay-7 and fallback-7 do. */
-  private boolean mayBeTimedAlternative(Operation effect, RecordedEffect recorded) {
-    Origin before = recorded.getOrigin();
-    String item = item(effect.key);
-    if (before.getSite() == 0 || item.isEmpty() || !item.equals(item(recorded.getKey()))) {
-      return false;
-    }
-    int lagMillis = Math.max(effect.origin.getLagMillis(), before.getLagMillis());
-    return live.timedJoins.joiners.contains(Thread.currentThread())
-        || (lagMillis > TIMEOUT_MILLIS_MIN && TimerChoices.mayHaveTimeout());
-  }
-
-  /** Returns the last number in a key, if it has one. */
-  private static String item(String key) {
-    return Iterables.getLast(NUMBERS.split(key), "");
   }
 
   /**
@@ -229,7 +221,7 @@ final class SubstitutionGuard {
   }
 
   /** These tell the items of a batch apart. */
-  private static String digits(String key) {
+  static String digits(String key) {
     return key.replaceAll("\\D", "");
   }
 
@@ -245,11 +237,7 @@ final class SubstitutionGuard {
   private Optional<String> omission(RecordedEffect recorded) {
     String key = recorded.getKey();
     Map<String, String> rivals = recorded.getOrigin().getInsertedAt() > 0 ? begun : Map.of();
-    List<String> words = new ArrayList<>(outerWords(key));
-    if (!item(key).isEmpty()) {
-      words.add(item(key));
-    }
-    for (String word : words) {
+    for (String word : outerWords(key)) {
       String rival = inserted.getOrDefault(word, rivals.get(word));
       if (rival != null) {
         return Optional.of(describe(key, rival) + ", so both calls were made");
@@ -269,14 +257,14 @@ final class SubstitutionGuard {
   /**
    * One of these names the action in a key such as pay-ann, pay7 or ann/pay. Bare names are alike.
    */
-  private static List<String> outerWords(String key) {
+  static List<String> outerWords(String key) {
     List<String> words = WORDS.splitToList(key);
     return words.isEmpty() || words.contains(key)
         ? List.of("")
         : List.of(words.getFirst(), words.getLast());
   }
 
-  private static String describe(String recorded, String effect) {
+  static String describe(String recorded, String effect) {
     return "a replay began '%s' in place of the recorded '%s'".formatted(effect, recorded);
   }
 }
