@@ -42,7 +42,10 @@ def test_repaired_programs_keep_the_laws(sdk, tmp_path):
 @pytest.mark.timeout(3600)
 @pytest.mark.parametrize("sdk", NATIVE)
 def test_ten_thousand_programs_keep_the_laws(sdk, tmp_path):
-    assert_lawful(f"--sdk {sdk} --programs 10000", tmp_path)
+    # CPython starts the threads of all pools under one lock. With 200 blocking handlers on a busy
+    # machine, the queue for that lock can outlast the checker's patience.
+    concurrency = 80 if sdk == "blocking" else 200
+    assert_lawful(f"--sdk {sdk} --programs 10000 --concurrency {concurrency}", tmp_path)
 
 
 @pytest.mark.long
