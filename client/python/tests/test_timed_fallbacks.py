@@ -11,8 +11,8 @@ from caxton import RetryAfter, RunFailed, SyncRun
 
 @pytest.mark.long
 @pytest.mark.timeout(300)
-@pytest.mark.parametrize("items", [1, 2])
-def test_a_job_that_was_slow_only_in_the_first_pass_pays_no_second_call(app, items):
+@pytest.mark.parametrize(("items", "has_step"), [(1, False), (2, False), (1, True)])
+def test_a_job_that_was_slow_only_in_the_first_pass_pays_no_second_call(app, items, has_step):
     paid, passes = [], []
 
     @app.task(backoff=0)
@@ -31,6 +31,8 @@ def test_a_job_that_was_slow_only_in_the_first_pass_pays_no_second_call(app, ite
                 key = f"ok-{number}"
             except futures.TimeoutError:
                 key = f"fallback-{number}"
+                if has_step:
+                    run.step(f"list-price-{number}", bool)
             run.effect(key, lambda _: paid.append(key))
             if is_first:
                 gave_up.wait(60)

@@ -3,6 +3,7 @@
 import asyncio
 import itertools
 import json
+import re
 from collections.abc import Callable, Iterable
 from concurrent import futures
 from contextvars import Context, copy_context
@@ -147,14 +148,23 @@ class Detours:
                     self._live.divergence.check_lost_timeout(key)
                 queue.skip(timer)
             elif not (turn or queue.has_begun(timer) or timer + VOID in entries):
-                has_acted = entries[timer].outcome + 1 in self._acting_turns
+                has_acted = self._may_have_chosen(entries[timer].outcome, key)
                 operation = self._live.scheduler.operations[key]
                 operation.precedes_timeout |= has_acted and is_started_by_handler()
 
+    def _may_have_chosen(self, timeout: int, key: str) -> bool:
+        """Whether a call followed that outcome, either at once or for the same item as `key`."""
+        turns, last_turns = self._acting_turns
+        return timeout + 1 in turns or last_turns.get(_item(key), 0) > timeout
+
     @lazy
-    def _acting_turns(self) -> set[int]:
+    def _acting_turns(self) -> tuple[set[int], dict[str, int]]:
+        """Returns the turns of the recorded effects and children, and the last one of each item."""
         entries = self._live.history.begun_in(self._scope.prefix)
-        return {each.origin.turn for each in entries if each.kind in ACTING_KINDS}
+        calls = sorted(
+            (each.origin.turn, each.key) for each in entries if each.kind in ACTING_KINDS
+        )
+        return {turn for turn, _ in calls}, {_item(key): turn for turn, key in calls}
 
     def _was_bypassed(self, key: str) -> bool:
         """Whether the code has met a deadline that once expired."""
@@ -429,6 +439,11 @@ class Detours:
         live, scope = self._live, self._scope
         over = scope.returned or scope.closed or (live.ended.done and not scope.owner)
         return not (over or live.journal.older_cluster or live.framework_keys)
+
+
+def _item(key: str) -> str:
+    """Returns the last number in a key, or else its last word. Bare names have one item."""
+    return str(["", *(re.findall("[0-9]+", key) or re.findall("[A-Za-z]+", key)[1:])][-1])
 
 
 def _is_unchanged(record: Any, detour: Detour) -> bool:
