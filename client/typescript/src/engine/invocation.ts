@@ -11,6 +11,7 @@ import type { EffectCall } from "./effect-call.js";
 import { History } from "./history.js";
 import { type Agent, type Item, Journal } from "./journal.js";
 import { escape, KEY_CHARACTERS_MAX, kindName } from "./keys.js";
+import { endedOrAbandoned } from "./losers.js";
 import { StrayOperation } from "./lost-context.js";
 import { OutputWriter } from "./output.js";
 import { Scheduler } from "./scheduler.js";
@@ -156,12 +157,13 @@ export class Invocation {
     this.scheduler.advance(scope);
     for (const operation of scope.running) if (operation.racing) operation.stop();
     // No replay follows a handler's result, so nothing needs the steps that lost its races.
-    const completed = !scope.owner && this.outcome instanceof Buffer;
-    const needed = [...scope.running].filter(
-      (each) =>
-        !completed || each.kind !== pb.EntryKind.STEP || !each.interest?.lost || each.inner?.used,
-    );
-    return this.until(scope, ...needed.map(({ ended }) => ended), written);
+    const completed = this.outcome instanceof Buffer;
+    const needed = [...scope.running].map((each) => {
+      if (scope.owner || each.kind !== pb.EntryKind.STEP || !each.interest) return each.ended;
+      if (!completed) return endedOrAbandoned(each, this.grant.taskId);
+      return each.interest.lost && !each.inner?.used ? undefined : each.ended;
+    });
+    return this.until(scope, ...needed, written);
   }
 
   /** Lets the run suspend while the scope's code waits for these. */

@@ -1,8 +1,8 @@
 // Keeps a wait that lost `Promise.race` or `Promise.any` from swallowing a signal. JavaScript does
 // not tell a promise that it lost, so both functions are wrapped. Their results do not change.
-import { FinalFailure } from "../errors.js";
+import { FinalFailure, HandlerExit } from "../errors.js";
 import { now } from "../time.js";
-import { current, type Operation, type Scope } from "./scope.js";
+import { current, type Operation, type Rival, type Scope } from "./scope.js";
 import { executorPlace } from "./wrappers.js";
 
 /** Who would see the value of a promise. */
@@ -13,6 +13,9 @@ class Interest {
   read = false;
   /** It was fulfilled after losing, and has not been looked at since. */
   missed = false;
+  /** It is set only after its first race, because code that polls a call still wants it. */
+  lostTo?: Rival;
+  decided = 0;
   changed?: () => void;
   /** The place of the promise that wraps it. */
   readIn?: string;
@@ -141,7 +144,11 @@ function follow(scope: Scope, members: unknown[], race: Promise<unknown>): Promi
       interest.changed?.();
     }
   };
-  const decided = () => {
+  const decided = (outcome: unknown) => {
+    const byCall = members.some((each) => localCalls.get(each as object)?.delivered);
+    const rival = outcome instanceof HandlerExit ? "exit" : "deadline";
+    for (const interest of entered)
+      interest.lostTo = interest.decided++ || byCall ? undefined : rival;
     scope.racedAt = now();
     scope.queue.raceDecided();
     count(-1);

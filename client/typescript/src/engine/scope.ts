@@ -26,6 +26,9 @@ export interface Waiter {
   wake(): void;
 }
 
+/** What decided a race: something other than a call, or the end of the handler's attempt. */
+export type Rival = "deadline" | "exit";
+
 /** The handler itself, or one try of a step or effect, whose key prefixes nested keys. */
 export class Scope {
   readonly prefix: string;
@@ -188,7 +191,7 @@ export class Operation implements Ticket {
   /** A wait for a signal that lost a race, so that nothing would read its outcome. */
   abandoned = false;
   /** For a call that entered `Promise.race` or `Promise.any`: whether nothing would read it. */
-  interest?: { readonly lost: boolean };
+  interest?: { readonly lost: boolean; readonly lostTo?: Rival };
   /** It began in an async context that does not belong to its run. */
   lostContext = false;
   delivered = false;

@@ -1,0 +1,38 @@
+// A failed handler waits for its steps, so that a resume need not repeat them. A step that has lost
+// `Promise.race` may never end, so that wait has a limit.
+import { warn } from "../failures.js";
+import { Latch } from "../latch.js";
+import { now } from "../time.js";
+import { type Operation, outside, type Scope } from "./scope.js";
+
+const GRACE_MILLIS = 10_000;
+/** For a step without a deadline. The clients of model providers wait as long. */
+const PATIENCE_MILLIS = 600_000;
+const LOOK_MILLIS = 1000;
+
+/** Returns a latch that is set when the step has ended, or is no longer worth waiting for. */
+export function endedOrAbandoned(step: Operation, runId: string): Latch {
+  return Latch.of(outside(() => watch(step, runId)));
+}
+
+async function watch(step: Operation, runId: string): Promise<void> {
+  const { scope, interest } = step;
+  let lostAt = now();
+  while (!(await step.ended.wait(LOOK_MILLIS)) && !scope.closed) {
+    if (!interest?.lost || step.inner?.used) lostAt = now();
+    const isOverdue =
+      interest?.lostTo === "deadline" || (interest?.lostTo === "exit" && isPastDeadlines(scope));
+    if (now() - lostAt > (isOverdue ? GRACE_MILLIS : PATIENCE_MILLIS))
+      return warn(
+        `run ${runId} stops waiting for step '${step.key}', which has lost a race. A resume repeats it`,
+      );
+  }
+}
+
+/** The end of the handler has cut its waits short, so any of them may have been the deadline. */
+function isPastDeadlines({ queue, invocation }: Scope): boolean {
+  const dues = [...queue.open]
+    .map(({ key }) => invocation.history.entries.get(key)?.dueWallMillis ?? 0)
+    .filter(Boolean);
+  return dues.length > 0 && dues.every((due) => due + GRACE_MILLIS < Date.now());
+}
