@@ -3,12 +3,14 @@ package io.caxton.testkit;
 import static com.google.common.util.concurrent.Uninterruptibles.awaitUninterruptibly;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.caxton.client.agent.FinalFailure;
 import io.caxton.client.agent.RetryAfter;
 import io.caxton.client.durable.Ask;
 import io.caxton.client.durable.DurableRun;
 import io.caxton.client.durable.RunFailed;
 import io.caxton.client.durable.RunHandle;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -39,11 +41,13 @@ class TimedAlternativesTest extends WorkflowTestBase {
     IN_UNFINISHED_STEP
   }
 
+  private static final Duration LATE = Duration.ofMillis(400);
+
   private final AtomicInteger passes = new AtomicInteger();
 
   @Test
   void shouldNotPayTheFallbackTooInASlowReplay() throws Exception {
-    assertPaysOnce(2, Job.SHARED_POOL, Call.EFFECT, "-0");
+    assertPaysOnce(2, Job.OWN_THREAD, Call.IN_STEP, "-0");
   }
 
   @Tag("long")
@@ -57,7 +61,7 @@ class TimedAlternativesTest extends WorkflowTestBase {
     "1, SHARED_POOL, EFFECT, -ann",
     "2, SHARED_POOL, EFFECT, ''",
     "1, SHARED_POOL, IN_STEP, -0",
-    "2, OWN_THREAD, IN_STEP, -0",
+    "2, SHARED_POOL, EFFECT, -0",
     "2, COMMON_POOL, IN_UNFINISHED_STEP, -0"
   })
   void shouldPayForOnlyOneChoice(int slowPass, Job job, Call call, String item) throws Exception {
@@ -88,10 +92,105 @@ class TimedAlternativesTest extends WorkflowTestBase {
     assertThat(calls).containsExactly("pay", "audit");
   }
 
+  @Tag("long")
+  @Test
+  void shouldResumeAnItemWithoutTheEffectThatFollowedItsFailure() throws Exception {
+    RunHandle<String> handle =
+        start(
+            (run, input) -> {
+              boolean isDown = passes.incrementAndGet() == 1;
+              return shipLate(
+                  run,
+                  () -> {
+                    try {
+                      run.step("check-7", () -> check(isDown));
+                    } catch (RuntimeException failure) {
+                      run.effect("alert-7", String.class, call -> note("alert"));
+                      throw failure;
+                    }
+                  });
+            });
+    assertFailsOnce(handle, "down");
+    handle.resume("check-7");
+    assertThat(handle.result(PATIENCE)).isEqualTo("ship");
+    assertThat(calls).containsExactly("alert", "ship");
+  }
+
+  @Tag("long")
+  @Test
+  void shouldNotExpectAnEffectThatAFinishedStepMadeOnASharedPool() throws Exception {
+    ExecutorService shared = sharedPool();
+    RunHandle<String> handle =
+        start(
+            (run, input) -> {
+              Callable<String> reserve =
+                  () -> run.effect("reserve-7", String.class, call -> note("reserve"));
+              run.step("prepare", String.class, () -> shared.submit(reserve).get());
+              replayOnce(run);
+              return shipLate(run, () -> {});
+            });
+    assertThat(handle.result(PATIENCE)).isEqualTo("ship");
+    assertThat(calls).containsExactly("reserve", "ship");
+  }
+
+  @Tag("long")
+  @Test
+  void shouldNotTakeTheItemsOfABatchForAlternativesIfTheirKeysEndAlike() throws Exception {
+    RunHandle<String> handle =
+        start(
+            (run, input) -> {
+              int first = passes.incrementAndGet() == 1 ? 0 : 1;
+              // One item after another, as a limiter admits them in each pass.
+              for (int item : List.of(first, 1 - first)) {
+                late(
+                    () -> {
+                      run.effect("pay-" + item + "-2027", String.class, call -> note("pay"));
+                      return run.effect(
+                          "mail-" + item + "-2027", String.class, call -> note("mail"));
+                    });
+                replayOnce(run);
+              }
+              return "done";
+            });
+    assertThat(handle.result(PATIENCE.multipliedBy(2))).isEqualTo("done");
+    assertThat(calls).containsExactly("pay", "mail", "pay", "mail");
+  }
+
+  private static void check(boolean isDown) {
+    if (isDown) {
+      throw new FinalFailure("down");
+    }
+  }
+
+  private String shipLate(DurableRun run, Runnable preparation) throws Exception {
+    return late(
+        () -> {
+          preparation.run();
+          Thread.sleep(LATE);
+          return run.effect("ship-7", String.class, call -> note("ship"));
+        });
+  }
+
+  /** Runs code on a thread whose delay could be that of a timeout. */
+  private String late(Callable<String> code) throws Exception {
+    return closing(Executors.newVirtualThreadPerTaskExecutor())
+        .submit(
+            () -> {
+              Thread.sleep(LATE);
+              return code.call();
+            })
+        .get(5, TimeUnit.MINUTES);
+  }
+
+  private ExecutorService sharedPool() {
+    var pool = (ThreadPoolExecutor) closing(Executors.newFixedThreadPool(2));
+    pool.prestartAllCoreThreads();
+    return pool;
+  }
+
   /** The first attempt ends before any operation has followed the thread, as in a crash. */
   private void assertPaysOnce(int slowPass, Job job, Call call, String item) throws Exception {
-    var shared = (ThreadPoolExecutor) closing(Executors.newFixedThreadPool(2));
-    shared.prestartAllCoreThreads();
+    ExecutorService shared = sharedPool();
     RunHandle<String> handle =
         start(
             (run, input) -> {

@@ -139,9 +139,7 @@ final class SubstitutionGuard {
       if (Collections.disjoint(words, outerWords(recorded.getKey()))) {
         continue;
       }
-      if (!live.history.reached.contains(lastJoin.getKey())
-          && recorded.getOutcome() > 0
-          && recorded.getOutcome() < lastJoin.getOrigin().getTurn()) {
+      if (precedesJoin(recorded)) {
         String problem = describe(recorded.getKey(), effect.key) + ADVICE;
         live.root.queue().expected.passed.reject(live.root, new FinalFailure(problem));
       }
@@ -154,6 +152,13 @@ final class SubstitutionGuard {
     }
   }
 
+  /** Whether an earlier pass finished its threads after this entry, and the replay has not. */
+  boolean precedesJoin(RecordedEffect recorded) {
+    return !live.history.reached.contains(lastJoin.getKey())
+        && recorded.getOutcome() > 0
+        && recorded.getOutcome() < lastJoin.getOrigin().getTurn();
+  }
+
   private static Thread caller(Operation operation) {
     return operation.isLocal() ? operation.caller : Thread.currentThread();
   }
@@ -162,6 +167,9 @@ final class SubstitutionGuard {
     Operation outer = effect.scope.isRoot() ? effect : live.root.outermost(effect);
     Thread caller = caller(outer);
     if (isOnSideThread(outer, caller) && live.history.find(outer.key).isEmpty()) {
+      if (unreached == null) {
+        load();
+      }
       alternatives
           .check(outer, caller)
           .map(FinalFailure::new)

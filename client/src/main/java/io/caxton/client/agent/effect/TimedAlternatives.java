@@ -10,7 +10,6 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.SetMultimap;
 import io.caxton.v1.Origin;
 import io.caxton.v1.RecordedEffect;
-import java.util.Collections;
 import java.util.Optional;
 
 /**
@@ -63,8 +62,8 @@ final class TimedAlternatives {
   private boolean mayReplace(Operation outer, Thread caller, String key) {
     // An unfinished step has no entry.
     Optional<Origin> before = live.history.find(key).map(RecordedEffect::getOrigin);
-    int site = before.map(Origin::getSite).orElse(outer.origin.getSite());
-    if (site == 0 || (site == outer.origin.getSite() && mayBeOtherItems(key, outer.key))) {
+    if (!before.map(TimedAlternatives::isExpectedFromThread).orElse(true)
+        || !isSameItem(outer, caller, key, before)) {
       return false;
     }
     int lagMillis =
@@ -73,10 +72,20 @@ final class TimedAlternatives {
         || (lagMillis > TIMEOUT_MILLIS_MIN && TimerChoices.mayHaveTimeout());
   }
 
-  /** One line of code may well call pay-3-1 and pay-5-1, or ann/pay and bob/pay. */
-  private static boolean mayBeOtherItems(String one, String other) {
-    return (digits(one).isEmpty() || !digits(one).equals(digits(other)))
-        && !Collections.disjoint(outerWords(one), outerWords(other));
+  /** A replay skips what a resume has set aside, and what a finished call's threads have begun. */
+  private static boolean isExpectedFromThread(Origin origin) {
+    return origin.getSite() != 0 && origin.getTurn() > 0 && origin.getOwner() == 0;
+  }
+
+  /** The items of a batch can end alike, as pay-3-2027 and pay-5-2027 or ann/pay and bob/pay do. */
+  private boolean isSameItem(Operation outer, Thread caller, String key, Optional<Origin> before) {
+    if (digits(key).isEmpty()) {
+      return before.filter(each -> each.getSite() != outer.origin.getSite()).isPresent();
+    }
+    return digits(key).equals(digits(outer.key))
+        || live.substitutions.parents.contains(caller)
+        || (outer.origin.getInsertedAt() > 0
+            && live.history.find(key).filter(live.substitutions::precedesJoin).isPresent());
   }
 
   /** Returns the last number in a key, or else its last word. Bare names have one item. */
