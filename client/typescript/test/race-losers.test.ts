@@ -40,10 +40,12 @@ cases(0, {
   async "long: a slow step that has missed no deadline is recorded before a failure"(fixture) {
     const limits: Limit[] = [
       (run) => run.sleep("limit", "1h"),
-      (run) => run.signal("stop"),
+      (run) => run.sleep("limit", "1h").catch(() => 1),
+      (run) => (void run.sleep("tick", "1s").catch(() => 1), run.signal("stop")),
       (run) => run.step("rival", () => 1),
+      async (run) => run.step("rival", () => sleep(100)),
     ];
     const trials = limits.map((limit) => failAndResume(fixture, limit, 15_000));
-    assert.deepEqual(await Promise.all(trials), [1, 1, 1]);
+    assert.deepEqual(await Promise.all(trials), [1, 1, 1, 1, 1]);
   },
 });

@@ -151,6 +151,7 @@ export class Invocation {
   finish(scope: Scope): Promise<void> | undefined {
     const { written } = this.scheduler.exchange;
     scope.returned = true;
+    if (scope.timers) scope.timers.isRinging = false;
     if (!scope.used || !(scope.waiters.size || scope.running.size || written?.done === false))
       return undefined;
     for (const waiter of scope.waiters) if (waiter.operation?.isLocal === false) waiter.wake();

@@ -3,7 +3,7 @@
 import { warn } from "../failures.js";
 import { Latch } from "../latch.js";
 import { now } from "../time.js";
-import { type Operation, outside, type Scope } from "./scope.js";
+import { type Operation, outside } from "./scope.js";
 
 const GRACE_MILLIS = 10_000;
 /** For a step without a deadline. The clients of model providers wait as long. */
@@ -21,7 +21,7 @@ async function watch(step: Operation, runId: string): Promise<void> {
   while (!(await step.ended.wait(LOOK_MILLIS)) && !scope.closed) {
     if (!interest?.lost || step.inner?.used) lostAt = now();
     const isOverdue =
-      interest?.lostTo === "deadline" || (interest?.lostTo === "exit" && isPastDeadlines(scope));
+      interest?.lostTo === "deadline" || (interest?.lostTo === "exit" && isPastDeadlines(step));
     if (now() - lostAt > (isOverdue ? GRACE_MILLIS : PATIENCE_MILLIS))
       return warn(
         `run ${runId} stops waiting for step '${step.key}', which has lost a race. A resume repeats it`,
@@ -29,10 +29,10 @@ async function watch(step: Operation, runId: string): Promise<void> {
   }
 }
 
-/** The end of the handler has cut its waits short, so any of them may have been the deadline. */
-function isPastDeadlines({ queue, invocation }: Scope): boolean {
-  const dues = [...queue.open]
-    .map(({ key }) => invocation.history.entries.get(key)?.dueWallMillis ?? 0)
-    .filter(Boolean);
+/** The end of the handler has cut its waits short, so any that began with the step may be its rival. */
+function isPastDeadlines({ scope, origin }: Operation): boolean {
+  const dues = [...scope.queue.open]
+    .filter((wait) => !wait.isLocal && wait.origin.turn === origin.turn)
+    .map(({ key }) => scope.invocation.history.entries.get(key)?.dueWallMillis || Infinity);
   return dues.length > 0 && dues.every((due) => due + GRACE_MILLIS < Date.now());
 }

@@ -1,6 +1,7 @@
 // Keeps a wait that lost `Promise.race` or `Promise.any` from swallowing a signal. JavaScript does
 // not tell a promise that it lost, so both functions are wrapped. Their results do not change.
-import { FinalFailure, HandlerExit } from "../errors.js";
+import { FinalFailure } from "../errors.js";
+import { pb } from "../protocol/index.js";
 import { now } from "../time.js";
 import { current, type Operation, type Rival, type Scope } from "./scope.js";
 import { executorPlace } from "./wrappers.js";
@@ -144,11 +145,9 @@ function follow(scope: Scope, members: unknown[], race: Promise<unknown>): Promi
       interest.changed?.();
     }
   };
-  const decided = (outcome: unknown) => {
-    const byCall = members.some((each) => localCalls.get(each as object)?.delivered);
-    const rival = outcome instanceof HandlerExit ? "exit" : "deadline";
-    for (const interest of entered)
-      interest.lostTo = interest.decided++ || byCall ? undefined : rival;
+  const decided = () => {
+    const rival = rivalIn(scope);
+    for (const interest of entered) interest.lostTo = interest.decided++ ? undefined : rival;
     scope.racedAt = now();
     scope.queue.raceDecided();
     count(-1);
@@ -156,6 +155,11 @@ function follow(scope: Scope, members: unknown[], race: Promise<unknown>): Promi
   count(1);
   race.then(decided, decided);
   return race;
+}
+
+function rivalIn({ delivering, timers, returned }: Scope): Rival | undefined {
+  if (timers?.isRinging || delivering?.kind === pb.EntryKind.SLEEP) return "deadline";
+  return returned ? "exit" : undefined;
 }
 
 function isPlainPromise(value: unknown): value is Promise<unknown> {

@@ -26,7 +26,7 @@ export interface Waiter {
   wake(): void;
 }
 
-/** What decided a race: something other than a call, or the end of the handler's attempt. */
+/** What decided a race: a sleep or a plain timer, or the end of the handler. */
 export type Rival = "deadline" | "exit";
 
 /** The handler itself, or one try of a step or effect, whose key prefixes nested keys. */

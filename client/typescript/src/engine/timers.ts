@@ -68,6 +68,8 @@ export class Timers {
   written?: Latch;
   /** The wait for a signal that the code has just begun, and that a new timer may limit. */
   signal?: { readIn?: string; giveUp(): void };
+  /** The code is reacting to the end of a timer. */
+  isRinging = false;
   readonly #pending = new Set<Timeout>();
   // A replay keeps the timers of the events that its markers name.
   readonly #byEvent = new Map<string, Watched[]>();
@@ -119,6 +121,7 @@ export class Timers {
       this.#pending.delete(timer);
       // Its owner can still refresh it.
       Object.assign(timer, { _onTimeout: callback, _idleTimeout: millis });
+      this.isRinging = true;
       const ring = () => callback.apply(timer, timer._timerArgs ?? []);
       if (!place || place !== wait.readIn) ring();
       else if (settlesPromise(ring)) wait.giveUp();
@@ -168,6 +171,7 @@ export class Timers {
   before(event: "begun" | "delivered" | "inserted", key: string): void {
     this.#flush();
     this.signal = undefined;
+    this.isRinging = false;
     // An operation that new code has added must not move the recorded timers.
     if (event === "inserted") {
       if (this.#lastEvent === `begun ${key}`) this.#lastEvent = this.#eventBeforeBegin;
