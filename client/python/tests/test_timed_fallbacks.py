@@ -66,9 +66,9 @@ def test_polls_that_decided_nothing_need_not_recur(app):
                 pass
             if is_first and not number:
                 raise RetryAfter(0)
-            run.effect(f"pay-{number}", lambda _: paid.append(f"pay-{number}"))
+            run.effect(f"pay-{number}-2027", lambda _: paid.append(f"pay-{number}"))
             run.step(f"pack-{number}", time.sleep, 1)
-            run.effect(f"ship-{number}", lambda _: paid.append(f"ship-{number}"))
+            run.effect(f"ship-{number}-2027", lambda _: paid.append(f"ship-{number}"))
             shipped.set()
 
         with futures.ThreadPoolExecutor(2) as downloads, futures.ThreadPoolExecutor(2) as pool:

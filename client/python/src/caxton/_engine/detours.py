@@ -442,8 +442,8 @@ class Detours:
 
 
 def _item(key: str) -> str:
-    """Returns the last number in a key, or else its last word. Bare names have one item."""
-    return str(["", *(re.findall("[0-9]+", key) or re.findall("[A-Za-z]+", key)[1:])][-1])
+    """Returns the numbers in a key, or else the key itself."""
+    return " ".join(re.findall("[0-9]+", key)) or key
 
 
 def _is_unchanged(record: Any, detour: Detour) -> bool:
