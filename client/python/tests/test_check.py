@@ -1,5 +1,6 @@
 import asyncio
 import random
+import time
 
 import pytest
 
@@ -17,6 +18,16 @@ def test_a_missing_idempotency_key_is_found(app, caxton_server):
         caxton_server.check(order, setup=charges.clear, invariant=lambda _: len(charges) == 1)
     with pytest.raises(AssertionError, match=r"'charge' of order ran twice.*did not read the key"):
         caxton_server.check(order)
+
+
+@pytest.mark.long
+def test_a_slow_handler_is_replayed_less_often(app, caxton_server):
+    @app.task
+    def order(run: SyncRun):
+        time.sleep(1)
+        return run.step("only", str, "done")
+
+    caxton_server.check(order, timeout=10, invariant=lambda result: result == "done")
 
 
 def test_a_call_that_only_the_first_run_makes_is_reported(app, caxton_server, caplog):

@@ -22,6 +22,7 @@ if TYPE_CHECKING:
     from caxton.testing.server import TestServer
 
 # A branch on an unrecorded coin survives this many replays once in a million checks.
+# Slow handlers get fewer.
 _FINAL_REPLAYS = 20
 # How long `drive` has to send a signal or an answer before the clock skips to the next timer.
 _DRIVE_SECONDS = 1
@@ -58,7 +59,8 @@ class Check:
         await self._try(first := Trial())
         self._abandoned = frozenset(each.key for each in first.step_calls if each.abandoned)
         await self._try_each(first.outcomes, lambda one: Trial(outcomes=one))
-        await self._try(Trial(final_replays=_FINAL_REPLAYS))
+        until = time.monotonic() + self.timeout / 2
+        await self._try(Trial(final_replays=_FINAL_REPLAYS, replays_until=until))
         await self._try_each(first.effects, lambda one: Trial(effects=one))
         if steps := len(first.steps.names) if self.repeat_steps else 0:
             # One run repeats all steps. Separate runs are needed only to name the faulty one.

@@ -36,6 +36,7 @@ class Trial:
     effects: Points = field(default_factory=Points)
     steps: Points = field(default_factory=Points)
     final_replays: int = 0
+    replays_until: float = 0
     interruption: str = ""
     divergence: str = ""
     repeated: str = ""
@@ -158,7 +159,8 @@ class Pass:
             form = partial(_without_marks, form)
         if earlier and earlier._result is not None and form(earlier._result) != form(result or b""):
             self._diverge(f"the handler returned {_difference(earlier._result, result)}")
-        if self._returns < self._trial.final_replays:
+        has_time = not self._returns or time.monotonic() < self._trial.replays_until
+        if has_time and self._returns < self._trial.final_replays:
             self._returns += 1
             self._replay(f"at the end of {self.live.grant.queue}")
         self._continued = self.live.continuation is not None

@@ -110,7 +110,7 @@ public final class RunCheck<I, O> {
     try (Worker worker = builder.start()) {
       Trial first = Trial.uninterrupted();
       run(first, invariant);
-      first.interruptEach(trial -> run(trial, invariant));
+      first.interruptEach(timeout, trial -> run(trial, invariant));
     }
   }
 

@@ -37,6 +37,7 @@ import java.util.stream.Collectors;
 final class Trial {
   /**
    * A choice between two equally likely branches escapes so many replays once in a million checks.
+   * Slow handlers get fewer.
    */
   private static final int FINAL_REPLAYS = 20;
 
@@ -47,6 +48,7 @@ final class Trial {
 
   private final String target;
   private final int finalReplays;
+  private final long replaysUntilNanos;
   private final AtomicBoolean failed = new AtomicBoolean();
 
   // Guarded by this.
@@ -62,23 +64,24 @@ final class Trial {
   private String interruption = "";
   private Optional<String> divergence = Optional.empty();
 
-  private Trial(String target, int finalReplays) {
+  private Trial(String target, int finalReplays, Duration replayTime) {
     this.target = target;
     this.finalReplays = finalReplays;
+    replaysUntilNanos = System.nanoTime() + replayTime.toNanos();
     replaysLeft = finalReplays;
   }
 
   static Trial uninterrupted() {
-    return new Trial("", 0);
+    return new Trial("", 0, Duration.ZERO);
   }
 
   /** Runs a trial for each point at which this one could have been interrupted. */
-  void interruptEach(Consumer<Trial> run) {
-    run.accept(new Trial("", FINAL_REPLAYS));
+  void interruptEach(Duration timeout, Consumer<Trial> run) {
+    run.accept(new Trial("", FINAL_REPLAYS, timeout.dividedBy(2)));
     for (List<String> names : passedPoints()) {
       boolean found = false;
       for (int i = 0; i < names.size() && !found; i++) {
-        Trial trial = new Trial(names.get(i), 0);
+        Trial trial = new Trial(names.get(i), 0, Duration.ZERO);
         run.accept(trial);
         found = trial.wasInterrupted();
       }
@@ -289,7 +292,8 @@ final class Trial {
               "the handler returned <%s>, but <%s> after replaying %s"
                   .formatted(results.getFirst(), result, begun));
         }
-        if (replaysLeft-- > 0) {
+        boolean hasTime = replaysLeft == finalReplays || System.nanoTime() - replaysUntilNanos < 0;
+        if (hasTime && replaysLeft-- > 0) {
           throw replay("the last operation");
         }
       }

@@ -70,6 +70,18 @@ class RunCheckTest extends WorkflowTestBase {
         "did not end");
   }
 
+  @Tag("long")
+  @Test
+  void shouldReplayASlowHandlerLessOften() {
+    check(
+            (run, input) -> {
+              Thread.sleep(Duration.ofSeconds(1));
+              return run.step("only", String.class, () -> "done");
+            })
+        .timeout(Duration.ofSeconds(10))
+        .verify(result -> assertThat(result).isEqualTo("done"));
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void shouldLoseTheResponseOfEachParallelEffectInAnyOrder(boolean randomKeys) {
