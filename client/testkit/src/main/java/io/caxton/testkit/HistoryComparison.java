@@ -270,6 +270,7 @@ final class HistoryComparison {
         .forEach(entry -> ends.replace(entry.getKey(), entry.getEndedPosition()));
     return recorded.stream()
         .filter(entry -> !entry.getKey().startsWith(Keys.TIMER))
+        .filter(entry -> !entry.getKey().startsWith(Keys.LOSER))
         // A replay skips a call together with its threads.
         .filter(entry -> entry.getOrigin().getOwner() == 0)
         .filter(entry -> !reached.containsKey(entry.getKey()) && !isNested(entry, ends))

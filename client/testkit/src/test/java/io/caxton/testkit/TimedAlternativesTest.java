@@ -211,6 +211,10 @@ class TimedAlternativesTest extends WorkflowTestBase {
                       return pay(run, call, "ok" + item);
                     } catch (TimeoutException late) {
                       gaveUp.countDown();
+                      if (call == Call.IN_UNFINISHED_STEP) {
+                        // The job's outcome then hides how long this thread has waited.
+                        quoted.get();
+                      }
                       return pay(run, call, "fallback" + item);
                     }
                   };

@@ -20,11 +20,6 @@ import java.util.stream.IntStream;
 
 /** The entries of a run that one invocation of its handler knows. */
 final class History {
-  /**
-   * Followed by the inserted_at of operations that were taken for new code, but had lost a race.
-   */
-  static final String LOSER = "caxton-loser-";
-
   private static final int ENTRY_BYTES = 512;
 
   /** An estimate of the memory that the entries take. */
@@ -86,7 +81,7 @@ final class History {
     completeThrough(run.getRun().getOutcomes());
     run.getEntriesList().stream()
         .map(RecordedEffect::getKey)
-        .filter(key -> key.startsWith(LOSER))
+        .filter(key -> key.startsWith(Keys.LOSER))
         .forEach(losers::add);
     for (RecordedEffect entry : run.getEntriesList()) {
       if (entry.getKind() == EntryKind.ENTRY_KIND_BUFFERED_SIGNAL) {
@@ -142,7 +137,7 @@ final class History {
   }
 
   void learn(RecordedEffect entry) {
-    if (!losers.isEmpty() && losers.contains(LOSER + entry.getOrigin().getInsertedAt())) {
+    if (!losers.isEmpty() && losers.contains(Keys.LOSER + entry.getOrigin().getInsertedAt())) {
       entry =
           entry.toBuilder()
               .setOrigin(

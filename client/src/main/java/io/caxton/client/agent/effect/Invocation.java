@@ -346,6 +346,7 @@ final class Invocation {
 
       operation.mayBeNested =
           ThreadScope.current().in(this).isEmpty() && !owners.candidates().isEmpty();
+      operation.followsPause = timedJoins.hasJustPaused();
       scope.queue().add(operation, isReplayed(scope));
       owners.began(operation);
       substitutions.began(operation);

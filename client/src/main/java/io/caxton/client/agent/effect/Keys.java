@@ -17,6 +17,11 @@ public final class Keys {
   /** Begins the key of a value that the engine records for a plain timer. */
   public static final String TIMER = "caxton-timer-";
 
+  /**
+   * Followed by the inserted_at of operations that were taken for new code, but had lost a race.
+   */
+  public static final String LOSER = "caxton-loser-";
+
   private static final Pattern UNSAFE = Pattern.compile("[^A-Za-z0-9._:/-]+");
   private static final HexFormat HEX = HexFormat.of().withPrefix(":");
 

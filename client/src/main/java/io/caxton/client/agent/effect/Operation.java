@@ -70,6 +70,9 @@ public final class Operation {
   /** A pool's thread began it while a try was running, and may work for that try. */
   boolean mayBeNested;
 
+  /** Its lag may hide a timeout, because another thread got an outcome just before it began. */
+  boolean followsPause;
+
   Operation(Scope scope, String key, EntryKind kind) {
     this.scope = scope;
     this.key = key;

@@ -174,7 +174,7 @@ final class PassedBranches {
     // These markers keep the insertions from coming first again.
     insertions.values().stream()
         .distinct()
-        .forEach(at -> new VersionMarkers(scope.live).record(History.LOSER + at, 0));
+        .forEach(at -> new VersionMarkers(scope.live).record(Keys.LOSER + at, 0));
     insertions.clear();
     scope.live.replayIfAllowed(scope, failure.getMessage());
     throw scope.live.fail(failure, scope);

@@ -21,8 +21,9 @@ final class TimedAlternatives {
       Splitter.on(CharMatcher.inRange('0', '9').negate()).omitEmptyStrings();
   private static final long TIMEOUT_MILLIS_MIN = 250;
   private static final String ADVICE =
-      ", which a plain timeout may have chosen. Use run.any and startSleep for that. If the code"
-          + " has changed, put the change behind run.version";
+      ", which a plain timeout may have chosen. Use the step's timeout in new runs. To finish this"
+          + " one, deploy code that makes the recorded choices, and resume it. If the code has"
+          + " changed, put the change behind run.version";
 
   private final Invocation live;
 
@@ -69,7 +70,8 @@ final class TimedAlternatives {
     int lagMillis =
         Math.max(outer.origin.getLagMillis(), before.map(Origin::getLagMillis).orElse(0));
     return live.timedJoins.joiners.contains(caller)
-        || (lagMillis > TIMEOUT_MILLIS_MIN && TimerChoices.mayHaveTimeout());
+        || ((lagMillis > TIMEOUT_MILLIS_MIN || outer.followsPause)
+            && TimerChoices.mayHaveTimeout());
   }
 
   /** A replay skips what a resume has set aside, and what a finished call's threads have begun. */
@@ -80,7 +82,8 @@ final class TimedAlternatives {
   /** The items of a batch can end alike, as pay-3-2027 and pay-5-2027 or ann/pay and bob/pay do. */
   private boolean isSameItem(Operation outer, Thread caller, String key, Optional<Origin> before) {
     if (digits(key).isEmpty()) {
-      return before.filter(each -> each.getSite() != outer.origin.getSite()).isPresent();
+      return !item(key).isEmpty()
+          && before.filter(each -> each.getSite() != outer.origin.getSite()).isPresent();
     }
     return digits(key).equals(digits(outer.key))
         || live.substitutions.parents.contains(caller)
@@ -88,7 +91,7 @@ final class TimedAlternatives {
             && live.history.find(key).filter(live.substitutions::precedesJoin).isPresent());
   }
 
-  /** Returns the last number in a key, or else its last word. Bare names have one item. */
+  /** Returns the last number in a key, or else its last word. A bare name has no item. */
   private static String item(String key) {
     return Iterables.getLast(NUMBERS.split(key), outerWords(key).getLast());
   }

@@ -51,6 +51,7 @@ final class TimedJoins {
 
   private Object blocker;
   private long deliveredMillis = -Threads.FOREVER;
+  private long pauseEndMillis = -Threads.FOREVER;
   private int position;
 
   /** The position at which a join has expired since the thread's last operation, or -1. */
@@ -155,6 +156,11 @@ final class TimedJoins {
     return Threads.millis() - Math.max(begunMillis, deliveredMillis);
   }
 
+  /** Whether the replay has stood still until just now, as it does while timeouts run. */
+  boolean hasJustPaused() {
+    return Threads.millis() - pauseEndMillis < PROMPT_MILLIS_MAX;
+  }
+
   private boolean mayHaveExpired() {
     return !place.isEmpty()
         && !(blocker instanceof Future<?> future && future.isDone() && !future.isCancelled());
@@ -186,6 +192,7 @@ final class TimedJoins {
       moveTo(sample());
     }
     this.position = position;
+    pauseEndMillis = quietMillis() > PROMPT_MILLIS_MAX ? Threads.millis() : pauseEndMillis;
     deliveredMillis = Threads.millis();
   }
 
