@@ -74,6 +74,7 @@ class TimedAlternativesTest extends WorkflowTestBase {
     RunHandle<String> handle =
         start(
             (run, input) -> {
+              Thread.sleep(LATE);
               run.step("warm-up", () -> {});
               boolean isNewCode = passes.incrementAndGet() > 1;
               Callable<String> item =

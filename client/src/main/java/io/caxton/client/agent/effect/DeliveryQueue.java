@@ -352,7 +352,8 @@ final class DeliveryQueue {
       return Status.EARLY;
     }
     if (prefix.isEmpty()) {
-      operation.scope.live.timedJoins.delivered(Math.max(position, inOrder ? operation.number : 0));
+      operation.scope.live.timedJoins.delivered(
+          operation, Math.max(position, inOrder ? operation.number : 0));
     }
     expiredWaits.delivering(operation);
     expected.stragglers.restart();

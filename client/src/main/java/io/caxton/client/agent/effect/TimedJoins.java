@@ -185,14 +185,16 @@ final class TimedJoins {
     }
   }
 
-  void delivered(int position) {
+  void delivered(Operation operation, int position) {
     hasTimedJoin =
         hasTimedJoin || (position <= live.history.lastThreadOutcome && !sample().isEmpty());
     if (!place.isEmpty()) {
       moveTo(sample());
     }
     this.position = position;
-    pauseEndMillis = quietMillis() > PROMPT_MILLIS_MAX ? Threads.millis() : pauseEndMillis;
+    if (operation.origin.getSite() != 0 && quietMillis() > PROMPT_MILLIS_MAX) {
+      pauseEndMillis = Threads.millis();
+    }
     deliveredMillis = Threads.millis();
   }
 
