@@ -30,6 +30,8 @@ async function failAndResume({ submit }: Fixture, limit: Limit, millis: number, 
 
 cases(0, {
   async "long: a hung step that has missed its deadline does not hold up a failure"(fixture) {
+    // The cluster's clock need not agree with the worker's.
+    await fixture.server.advance("1h");
     const limits: Limit[] = [(run) => run.sleep("limit", "2s"), () => sleep(2000)];
     const trials = limits.flatMap((limit) =>
       [false, true].map((isLate) => failAndResume(fixture, limit, 3_600_000, isLate)),

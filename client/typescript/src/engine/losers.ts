@@ -20,19 +20,21 @@ async function watch(step: Operation, runId: string): Promise<void> {
   let lostAt = now();
   while (!(await step.ended.wait(LOOK_MILLIS)) && !scope.closed) {
     if (!interest?.lost || step.inner?.used) lostAt = now();
-    const isOverdue =
-      interest?.lostTo === "deadline" || (interest?.lostTo === "exit" && isPastDeadlines(step));
-    if (now() - lostAt > (isOverdue ? GRACE_MILLIS : PATIENCE_MILLIS))
+    if (now() - lostAt > Math.min(PATIENCE_MILLIS, untilDeadline(step) + GRACE_MILLIS))
       return warn(
         `run ${runId} stops waiting for step '${step.key}', which has lost a race. A resume repeats it`,
       );
   }
 }
 
-/** The end of the handler has cut its waits short, so any that began with the step may be its rival. */
-function isPastDeadlines({ scope, origin }: Operation): boolean {
-  const dues = [...scope.queue.open]
+function untilDeadline({ scope, origin, interest }: Operation): number {
+  if (interest?.lostTo !== "exit") return interest?.lostTo ? 0 : Infinity;
+  // The end of the handler has cut its waits short, so any that began with the step may be its rival.
+  const lengths = [...scope.queue.open]
     .filter((wait) => !wait.isLocal && wait.origin.turn === origin.turn)
-    .map(({ key }) => scope.invocation.history.entries.get(key)?.dueWallMillis || Infinity);
-  return dues.length > 0 && dues.every((due) => due + GRACE_MILLIS < Date.now());
+    .map(({ key }) => scope.invocation.history.entries.get(key))
+    .map((entry) =>
+      entry?.dueWallMillis ? entry.dueWallMillis - entry.begunWallMillis : Infinity,
+    );
+  return lengths.length ? Math.max(...lengths) : Infinity;
 }
