@@ -5,6 +5,7 @@ import time
 import pytest
 
 from caxton import Run, SyncRun
+from caxton import _runtime as caxton_runtime
 
 
 def test_a_missing_idempotency_key_is_found(app, caxton_server):
@@ -28,6 +29,22 @@ def test_a_slow_handler_is_replayed_less_often(app, caxton_server):
         return run.step("only", str, "done")
 
     caxton_server.check(order, timeout=10, invariant=lambda result: result == "done")
+
+
+def test_drive_does_not_get_the_question_that_the_check_settles(app, caxton_server, monkeypatch):
+    @app.task
+    def order(run: SyncRun):
+        run.effect("pay", lambda _: "paid", hold_for="support")
+        return run.approve("ok", "Allow?")
+
+    async def call_late(transport, method, *args, **options):
+        if method == "SettleEffect":
+            await caxton_runtime.sleep(1)
+        return await call(transport, method, *args, **options)
+
+    call = type(app.client._transport).call
+    monkeypatch.setattr(type(app.client._transport), "call", call_late)
+    caxton_server.check(order, drive=lambda run: run.answer_sync(run.question_sync(), True))
 
 
 def test_a_call_that_only_the_first_run_makes_is_reported(app, caxton_server, caplog):

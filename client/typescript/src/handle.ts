@@ -40,6 +40,8 @@ export interface HistoryEntry {
 export class Handle<Out = unknown> {
   readonly #client: Client;
   readonly #returns?: Schema<Out>;
+  /** @internal Keeps a check's `drive` from getting a question that the check settles. */
+  hides?: (key: string) => boolean;
 
   constructor(
     client: Client,
@@ -313,7 +315,9 @@ export class Handle<Out = unknown> {
       .flatMap((page) => page.entries)
       .filter((entry) => entry.kind === pb.EntryKind.QUESTION)
       .find((entry) =>
-        key === undefined ? entry.state === pb.EffectState.WAITING : entry.key === key,
+        key === undefined
+          ? entry.state === pb.EffectState.WAITING && !this.hides?.(entry.key)
+          : entry.key === key,
       );
     this.#transport.envelopes.require(found?.question.asked.text);
     if (found) return askedQuestion(found.key, found.question);

@@ -158,6 +158,27 @@ test("a check skips time, answers for a lost response and restores keyed state",
   });
 });
 
+test("drive does not get the question that a check settles", async (t) => {
+  const own = new App();
+  const held = own.task("held", async (run) => {
+    await run.effect("pay", () => "paid", { holdFor: "ops" });
+    return run.approve("ok", "Allow?");
+  });
+  const server = await testServer(t);
+  await server.serve(own);
+  // Several readers leave the question no time to pass unseen.
+  const readers = [0, 5, 10, 15, 20];
+  await server.check(held, undefined, {
+    async drive(handle) {
+      const seen = await Promise.all(
+        readers.map((wait) => sleep(wait).then(() => handle.question())),
+      );
+      assert.deepEqual(new Set(seen.map(({ key }) => key)), new Set(["ok"]));
+      await handle.answer("ok", true);
+    },
+  });
+});
+
 const agent = app.task("agent", async (run) => {
   for (let i = 0; i < 10; i++) {
     await run.scope(i).step("model", () => Math.random());

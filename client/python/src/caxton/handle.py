@@ -5,7 +5,7 @@ from __future__ import annotations
 import hashlib
 import math
 import time
-from collections.abc import AsyncIterator, Callable, Sequence
+from collections.abc import AsyncIterator, Callable, Container, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from typing import TYPE_CHECKING, Any, Generic, TypeVar
@@ -52,6 +52,9 @@ class HistoryEntry:
 
 class Handle(Generic[Out]):
     """A reference to a run."""
+
+    # The effects that a check settles, whose questions its `drive` must not take for its own.
+    _checked_effects: Container[str] = ()
 
     def __init__(self, client: Client, id: str, returns: Any = Any) -> None:
         self.id = id
@@ -293,9 +296,9 @@ class Handle(Generic[Out]):
     async def _question(self, task: Message, key: str | None) -> Question | None:
         # A read by key would omit the questions about effects with an unknown outcome.
         for entry in await self._entries(task, result_bytes_max=1):
-            if entry.kind == pb.ENTRY_KIND_QUESTION and (
-                entry.key == key if key else entry.state == pb.EFFECT_STATE_WAITING
-            ):
+            is_hidden = entry.key.rpartition("/unknown-")[0] in self._checked_effects
+            is_open = entry.state == pb.EFFECT_STATE_WAITING and not is_hidden
+            if entry.kind == pb.ENTRY_KIND_QUESTION and (entry.key == key if key else is_open):
                 self._client._envelopes.require(entry.question.asked.text.encode())
                 return _asked(entry.key, entry.question)
         asked = [cap.question for cap in await self._caps(task) if cap.question]

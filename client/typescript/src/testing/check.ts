@@ -130,6 +130,7 @@ export class Check<Out> {
     await setup?.();
     probes.set(this.client.fleet, trial.probe);
     const handle = await this.submit();
+    handle.hides = (key) => trial.lost.some((lost) => key.startsWith(`${lost.key}/unknown-`));
     const driving = Promise.resolve(drive?.(handle));
     const ending = handle.result({ timeout: 2 * timeout });
     const assisting = this.#assist(trial, Latch.of(driving), Latch.of(ending), over);

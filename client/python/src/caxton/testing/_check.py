@@ -89,6 +89,7 @@ class Check:
             await invoke(self.setup)
         self._trial, trial.last_event, trial.abandoned = trial, time.monotonic(), self._abandoned
         handle = await self.function.options(backoff=0, delay=0).submit(self.input)
+        handle._checked_effects = trial.held
         try:
             result = await self._finish(handle)
             if trial.divergence:

@@ -44,6 +44,7 @@ class Trial:
     reversed_set: bool = False
     # How a person would settle the effect whose response was lost.
     settlement: Message | None = None
+    held: set[str] = field(default_factory=set)
     passes: dict[str, Pass] = field(default_factory=dict)
     step_calls: list[Operation] = field(default_factory=list)
     # The steps that the handler gave up on in the run without an interruption.
@@ -139,6 +140,7 @@ class Pass:
             trial.interruption = f"when the response to {self._name(operation)} was lost"
             if operation.held:
                 data = _codec.encode(result, type, sort=False)
+                trial.held.add(id[2])
                 trial.settlement = pb.SettleEffectRequest(subject=id[0], key=id[2], result=data)
             elif changed:
                 # Only a crash loses the result of a whole tool, and it discards the tool's changes.
