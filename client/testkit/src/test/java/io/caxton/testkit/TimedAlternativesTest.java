@@ -29,13 +29,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** An item's thread has its own timeout, which chooses between two calls. */
 class TimedAlternativesTest extends WorkflowTestBase {
-  private enum Job {
+  enum Job {
     OWN_THREAD,
     SHARED_POOL,
     COMMON_POOL
   }
 
-  private enum Call {
+  enum Call {
     EFFECT,
     IN_STEP,
     IN_UNFINISHED_STEP
