@@ -89,6 +89,8 @@ class QuestionsAndGroupsTest extends RunTestBase {
                 .getAnswerBytes());
     String id = submit(task("q", ""));
     Question first = openQuestion();
+    // An answer that precedes the suspension goes to the pass that asked, whose amount it permits.
+    soon().until(() -> client.tasks().get(id).join().getState() == TaskState.TASK_STATE_PENDING);
     called("the amount changes");
 
     client.questions().answer(first.getId(), "yes", "a").join();
