@@ -208,7 +208,7 @@ public final class RunHandle<O> {
 
   /** Returns the entries in the order in which they were first recorded. */
   public List<HistoryEntry> history() {
-    return entries(List.of()).map(HistoryEntry::of).toList();
+    return entries(GetRunRequest.newBuilder()).map(HistoryEntry::of).toList();
   }
 
   /** Returns the spending caps of the run's ancestors, followed by its own. */
@@ -415,19 +415,18 @@ public final class RunHandle<O> {
     }
   }
 
-  private Stream<RecordedEffect> entries(List<String> keys) {
-    return CaxtonException.join(
-        client
-            .runs()
-            .getAll(
-                GetRunRequest.newBuilder().setTaskId(latest().getId()).addAllKeys(keys).build()))
+  private Stream<RecordedEffect> entries(GetRunRequest.Builder request) {
+    return CaxtonException.join(client.runs().getAll(request.setTaskId(latest().getId()).build()))
         .getEntriesList()
         .stream();
   }
 
   private Optional<AskedQuestion> question(String key) {
-    return entries(List.of(Keys.escape(key)))
-        .filter(RecordedEffect::hasQuestion)
+    String escaped = Keys.escape(key);
+    GetRunRequest.Builder request = GetRunRequest.newBuilder();
+    // A read by key omits the question about an effect with an unknown outcome.
+    return entries(Keys.isHold(key) ? request.setResultBytesMax(1) : request.addKeys(escaped))
+        .filter(entry -> entry.hasQuestion() && entry.getKey().equals(escaped))
         .findFirst()
         .map(entry -> new AskedQuestion(client, entry.getQuestion()))
         .or(() -> key.startsWith("cap:") ? capQuestion(key) : Optional.empty());

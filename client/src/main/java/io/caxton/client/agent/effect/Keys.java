@@ -23,6 +23,7 @@ public final class Keys {
   public static final String LOSER = "caxton-loser-";
 
   private static final Pattern UNSAFE = Pattern.compile("[^A-Za-z0-9._:/-]+");
+  private static final Pattern HOLD = Pattern.compile("/unknown-[0-9]+$");
   private static final HexFormat HEX = HexFormat.of().withPrefix(":");
 
   private Keys() {}
@@ -32,6 +33,11 @@ public final class Keys {
     return UNSAFE
         .matcher(key)
         .replaceAll(unsafe -> HEX.formatHex(unsafe.group().getBytes(StandardCharsets.UTF_8)));
+  }
+
+  /** Whether this is the key of the question that holds an effect with an unknown outcome. */
+  public static boolean isHold(String key) {
+    return HOLD.matcher(key).find();
   }
 
   static String name(EntryKind kind) {
