@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { RetryAfter, type Run } from "caxton-sdk";
-import { cases, gate, replay } from "./serving.js";
+import { cases, gate, replay, untilSuspended } from "./serving.js";
 
 cases(0, {
   async "long: an inserted step keeps its place in later replays"({ call }) {
@@ -80,6 +80,22 @@ cases(0, {
       return [before, await run.version("later", 1)];
     });
     assert.deepEqual(versions, [0, 1]);
+  },
+
+  async "a marker in a held effect does not take its question for old code"({ server, submit }) {
+    const handle = await submit((run) =>
+      run.effect(
+        "pay",
+        (call) => {
+          if (call.number === 1) throw new DOMException("lost", "TimeoutError");
+          return run.version("v", 1);
+        },
+        { holdFor: "ops" },
+      ),
+    );
+    await untilSuspended(server, handle);
+    await handle.answer(await handle.question(), "repeat");
+    assert.equal(await handle.result({ timeout: "30s" }), 1);
   },
 
   async "a recorded failure has the same stack in a replay"({ call }) {

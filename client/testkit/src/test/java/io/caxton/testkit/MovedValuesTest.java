@@ -3,10 +3,12 @@ package io.caxton.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.durable.RunHandle;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,6 +52,26 @@ class MovedValuesTest extends WorkflowTestBase {
             })
         .result(PATIENCE);
     assertThat(calls).containsExactly("a", "b");
+  }
+
+  @Test
+  void shouldNotTakeTheQuestionOfAHeldEffectForOldCode() throws Exception {
+    RunHandle<String> handle =
+        start(
+            (run, input) ->
+                run.effect(
+                    "pay",
+                    String.class,
+                    EffectPolicy.holdFor("ops"),
+                    call -> {
+                      if (call.number() == 1) {
+                        throw new TimeoutException("lost");
+                      }
+                      return "version " + run.version("v", 1);
+                    }));
+    awaitSuspended(handle, "");
+    handle.awaitQuestion("pay/unknown-1", PATIENCE).answer("repeat");
+    assertThat(handle.result(PATIENCE)).isEqualTo("version 1");
   }
 
   @Test

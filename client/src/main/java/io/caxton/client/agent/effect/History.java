@@ -113,7 +113,7 @@ final class History {
         pauses
             .computeIfAbsent(key.substring(0, retry), unused -> new ArrayList<>())
             .add(key.substring(retry + Keys.RETRY.length()));
-      } else if (!entry.hasOrigin() && !key.startsWith(Keys.TIMER)) {
+      } else if (!entry.hasOrigin() && !isBookkeeping(entry)) {
         withoutTurn.add(entry);
       }
     }
@@ -122,6 +122,12 @@ final class History {
         .sorted(Comparator.comparingLong(RecordedEffect::getEndedPosition))
         .forEach(this::number);
     entries.values().stream().filter(this::isInUnfinishedStep).forEach(withoutTurn::add);
+  }
+
+  /** The handler never reaches such an entry, so it does not show how far a pass got. */
+  private static boolean isBookkeeping(RecordedEffect entry) {
+    String key = entry.getKey();
+    return key.startsWith(Keys.TIMER) || (entry.getDerived() && Keys.isHold(key));
   }
 
   /** A step has no entry, and so no turn, until it ends. */
