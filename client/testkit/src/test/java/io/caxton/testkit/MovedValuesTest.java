@@ -69,8 +69,9 @@ class MovedValuesTest extends WorkflowTestBase {
                       }
                       return "version " + run.version("v", 1);
                     }));
+    var question = handle.awaitQuestion("pay/unknown-1", PATIENCE);
     awaitSuspended(handle, "");
-    handle.awaitQuestion("pay/unknown-1", PATIENCE).answer("repeat");
+    question.answer("repeat");
     assertThat(handle.result(PATIENCE)).isEqualTo("version 1");
   }
 
