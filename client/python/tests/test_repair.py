@@ -1,6 +1,7 @@
 """Resuming, declared options, versions and continuations."""
 
 import asyncio
+import contextlib
 import os
 import subprocess
 import time
@@ -132,6 +133,51 @@ def test_children_are_resumed_in_any_order(app, queues):
         assert handle.result_sync(30) == 1
     assert sorted(provider.calls) == ["a", "b", "c"]
     assert reports == ["alert", "failed", "paid"]
+
+
+@pytest.mark.parametrize("nested", [False, True])
+def test_a_new_marker_knows_a_payment_that_followed_a_retried_failure(app, nested):
+    provider = Provider("quote", "ship")
+
+    @app.task
+    async def order(run: Run) -> int:
+        with contextlib.suppress(EffectFailed):
+            await provider(run, "quote")
+        way = "new" if not provider.down and await run.version("way", 1) else "old"
+        await (run.step(way, provider, run, way) if nested else provider(run, way))
+        await provider(run, "ship")
+        return await run.version("later", 1)
+
+    with app.worker():
+        handle = failed(order.submit_sync())
+        provider.down.clear()
+        handle.resume_sync(retry=["quote"])
+        assert handle.result_sync(30) == 1
+    assert provider.calls == ["old", "quote", "ship"]
+
+
+def test_a_marker_of_a_new_run_ignores_the_failed_items_of_its_batch(app):
+    provider = Provider(*(f"pay-{n}" for n in range(6)))
+
+    @app.task
+    async def order(run: Run) -> list[int]:
+        permits = asyncio.Semaphore(2)
+
+        async def item(n):
+            async with permits:
+                await provider(run, f"pay-{n}")
+                return await run.version(f"v-{n}", 1)
+
+        results = await asyncio.gather(*map(item, range(6)), return_exceptions=True)
+        if provider.down:
+            raise results[0]
+        return results
+
+    with app.worker():
+        handle = failed(order.submit_sync())
+        provider.down.clear()
+        handle.resume_sync(retry=["pay-*"])
+        assert handle.result_sync(30) == [1] * 6
 
 
 def test_a_timer_that_followed_the_repaired_failure_causes_no_further_replays(app):

@@ -113,6 +113,25 @@ cases(1000, {
     assert.equal(await result(handle), 1);
   },
 
+  async "a new marker knows a payment that followed a retried failure"({ submit }) {
+    for (const nested of [false, true]) {
+      const { down, calls, act } = provider("quote", "ship");
+      const handle = await failed(
+        submit(async (run) => {
+          await act(run, "quote").catch(() => {});
+          const way = !down.size && (await run.version("way", 1)) ? "new" : "old";
+          await (nested ? run.step(way, () => act(run, way)) : act(run, way));
+          await act(run, "ship");
+          return run.version("later", 1);
+        }),
+      );
+      down.clear();
+      await handle.resume({ retry: ["quote"] });
+      assert.equal(await result(handle), 1);
+      assert.deepEqual(calls, ["old", "quote", "ship"]);
+    }
+  },
+
   async "an effect before the first read of a failure is no reaction to it"({ submit, app }) {
     const { act } = provider();
     const handle = await failed(

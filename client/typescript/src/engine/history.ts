@@ -49,7 +49,9 @@ export class History {
     for (const { origin } of entries)
       if (!origin.insertedAt) this.lastTurn = Math.max(this.lastTurn, origin.turn);
     for (const { key } of entries) if (key.startsWith(LOSER)) (this.#losers ??= new Set()).add(key);
+    const followers = entries.filter(({ origin }) => origin.repaired);
     for (const entry of entries) this.learn(entry);
+    for (const entry of followers) if (this.#mayHavePaid(entry)) this.#withoutTurn.push(entry);
     for (const entry of entries)
       if (
         (!entry.origin.turn && !entry.origin.repaired && !entry.key.includes(RETRY)) ||
@@ -77,6 +79,15 @@ export class History {
   #isInUnfinishedStep({ key, kind, origin: { scopeLength } }: Entry): boolean {
     const nested = scopeLength > 0 && kind !== pb.EntryKind.VALUE;
     return nested && !this.entries.has(key.slice(0, scopeLength - 1));
+  }
+
+  /** If a resume has cleared its turn, a new marker must not lead around it. */
+  #mayHavePaid({ key, kind, state }: Entry): boolean {
+    return (
+      kind === pb.EntryKind.CHILD ||
+      (kind === pb.EntryKind.EFFECT && state !== pb.EffectState.FAILED) ||
+      this.begunIn(`${key}/`).some((inner) => this.#mayHavePaid(inner))
+    );
   }
 
   learn(entry: Entry): void {

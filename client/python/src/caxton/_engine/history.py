@@ -58,6 +58,7 @@ class History:
             (e.origin.turn for e in entries if not e.origin.inserted_at), default=0
         )
         self._losers = {entry.key for entry in entries if entry.key.startswith(LOSER)}
+        followers = [entry for entry in entries if entry.origin.repaired]
         for entry in entries:
             self.learn(entry)
             if entry.origin.repaired and entry.outcome and "caxton-" not in entry.key:
@@ -72,6 +73,7 @@ class History:
             elif not entry.origin.turn and not entry.origin.repaired:
                 self._without_turn.append(entry)
         self._without_turn += filter(self._is_in_unfinished_step, entries)
+        self._without_turn += filter(self._may_have_paid, followers)
         unnumbered = [entry for entry in entries if is_settled(entry) and not entry.outcome]
         unnumbered.sort(key=lambda entry: (entry.ended_position, entry.index))
         self._ranks = {entry.key: rank for rank, entry in enumerate(unnumbered, -len(unnumbered))}
@@ -81,6 +83,14 @@ class History:
         length = entry.origin.scope_length
         nested = length > 0 and entry.kind != pb.ENTRY_KIND_VALUE
         return bool(nested) and entry.key[: length - 1] not in self.entries
+
+    def _may_have_paid(self, entry: Message) -> bool:
+        """If a resume has cleared its turn, a new marker must not lead around it."""
+        return (
+            entry.kind == pb.ENTRY_KIND_CHILD
+            or (entry.kind == pb.ENTRY_KIND_EFFECT and entry.state != pb.EFFECT_STATE_FAILED)
+            or any(map(self._may_have_paid, self.begun_in(entry.key + "/")))
+        )
 
     def learn(self, entry: Message) -> None:
         if self._losers and f"{LOSER}{entry.origin.inserted_at}" in self._losers:

@@ -7,10 +7,6 @@ import io.caxton.client.agent.EffectFailed;
 import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.agent.FinalFailure;
 import io.caxton.client.agent.Run;
-import io.caxton.v1.ChangeTasksRequest;
-import io.caxton.v1.TaskChange;
-import io.caxton.v1.TaskFilter;
-import io.caxton.v1.TaskState;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -163,18 +159,5 @@ class LangChain4jRedriveTest extends LangChain4jTestBase {
   private static ByteString within(Run run, boolean nested, String key, Callable<String> work)
       throws Exception {
     return nested ? run.effect(key, effect -> bytes(work.call())) : bytes(work.call());
-  }
-
-  private void retry(String id, String key) {
-    assertThat(ended(id).getState()).isEqualTo(TaskState.TASK_STATE_DEAD);
-    client
-        .tasks()
-        .change(
-            ChangeTasksRequest.newBuilder()
-                .setChange(TaskChange.TASK_CHANGE_RESUME)
-                .setFilter(TaskFilter.newBuilder().setTaskId(id))
-                .addRetryKeys(key)
-                .build())
-        .join();
   }
 }

@@ -22,6 +22,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ResumeRunsTest extends WorkflowTestBase {
   private volatile boolean down = true;
@@ -66,6 +68,33 @@ class ResumeRunsTest extends WorkflowTestBase {
     assertThat(handle.resume()).isTrue();
     assertThat(handle.result(PATIENCE)).isEqualTo(handle.id());
     assertThat(calls).containsExactly("bank", "alert", "mail");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldKnowAtANewMarkerThatAPaymentFollowedARetriedFailure(boolean nested) throws Exception {
+    RunHandle<String> handle =
+        start(
+            (run, input) -> {
+              try {
+                call(run, "quote", false);
+              } catch (EffectFailed unavailable) {
+                // The order continues without a quote.
+              }
+              String way = !down && run.version("way", 1) > 0 ? "new" : "old";
+              if (nested) {
+                run.step(way, String.class, () -> call(run, way, true));
+              } else {
+                call(run, way, true);
+              }
+              call(run, "ship", false);
+              return "version " + run.version("later", 1);
+            });
+    assertThatThrownBy(() -> handle.result(PATIENCE)).isInstanceOf(RunFailed.class);
+    down = false;
+    retry(handle.id(), "quote");
+    assertThat(handle.result(PATIENCE)).isEqualTo("version 1");
+    assertThat(calls).containsExactly("old", "quote", "ship");
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.caxton.client.CaxtonClient;
 import io.caxton.client.agent.Agent;
 import io.caxton.client.agent.TaskHandler;
 import io.caxton.v1.Budget;
+import io.caxton.v1.ChangeTasksRequest;
 import io.caxton.v1.ListBudgetsRequest;
 import io.caxton.v1.ListEffectsRequest;
 import io.caxton.v1.ListQuestionsRequest;
@@ -16,6 +17,8 @@ import io.caxton.v1.ReadOptions;
 import io.caxton.v1.RecordedEffect;
 import io.caxton.v1.RetryPolicy;
 import io.caxton.v1.Task;
+import io.caxton.v1.TaskChange;
+import io.caxton.v1.TaskFilter;
 import io.caxton.v1.TaskState;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -98,6 +101,19 @@ abstract class RunTestBase {
                             .getRemarks(0)
                             .getText())
                     .contains(words));
+  }
+
+  final void retry(String id, String key) {
+    assertThat(ended(id).getState()).isEqualTo(TaskState.TASK_STATE_DEAD);
+    client
+        .tasks()
+        .change(
+            ChangeTasksRequest.newBuilder()
+                .setChange(TaskChange.TASK_CHANGE_RESUME)
+                .setFilter(TaskFilter.newBuilder().setTaskId(id))
+                .addRetryKeys(key)
+                .build())
+        .join();
   }
 
   final Question openQuestion() {

@@ -122,6 +122,17 @@ final class History {
         .sorted(Comparator.comparingLong(RecordedEffect::getEndedPosition))
         .forEach(this::number);
     entries.values().stream().filter(this::isInUnfinishedStep).forEach(withoutTurn::add);
+    run.getEntriesList().stream()
+        .filter(entry -> entry.getOrigin().getRepaired() && mayHavePaid(entry))
+        .forEach(withoutTurn::add);
+  }
+
+  /** If a resume has cleared its turn, a new marker must not lead around it. */
+  private boolean mayHavePaid(RecordedEffect entry) {
+    return entry.getKind() == EntryKind.ENTRY_KIND_CHILD
+        || (entry.getKind() == EntryKind.ENTRY_KIND_EFFECT
+            && entry.getState() != EFFECT_STATE_FAILED)
+        || begunIn(entry.getKey() + '/').stream().anyMatch(this::mayHavePaid);
   }
 
   /** The handler never reaches such an entry, so it does not show how far a pass got. */
