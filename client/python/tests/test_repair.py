@@ -135,16 +135,23 @@ def test_children_are_resumed_in_any_order(app, queues):
     assert reports == ["alert", "failed", "paid"]
 
 
-@pytest.mark.parametrize("nested", [False, True])
-def test_a_new_marker_knows_a_payment_that_followed_a_retried_failure(app, nested):
+@pytest.mark.parametrize("inside", ["handler", "step", "child"])
+def test_a_new_marker_knows_a_payment_that_followed_a_retried_failure(app, inside):
     provider = Provider("quote", "ship")
+
+    @app.task
+    async def pay(run: Run, way: str):
+        await provider(run, way)
 
     @app.task
     async def order(run: Run) -> int:
         with contextlib.suppress(EffectFailed):
             await provider(run, "quote")
         way = "new" if not provider.down and await run.version("way", 1) else "old"
-        await (run.step(way, provider, run, way) if nested else provider(run, way))
+        if inside == "child":
+            await run.call(way, pay, way)
+        else:
+            await (run.step(way, provider, run, way) if inside == "step" else provider(run, way))
         await provider(run, "ship")
         return await run.version("later", 1)
 
@@ -154,6 +161,28 @@ def test_a_new_marker_knows_a_payment_that_followed_a_retried_failure(app, neste
         handle.resume_sync(retry=["quote"])
         assert handle.result_sync(30) == 1
     assert provider.calls == ["old", "quote", "ship"]
+
+
+def test_an_answer_whose_note_does_not_fit_can_be_settled(app):
+    calls = []
+
+    @app.task
+    async def order(run: Run) -> int:
+        async def pay(call) -> int:
+            calls.append(call.number)
+            raise TimeoutError("lost")
+
+        return await run.effect("pay", pay, hold_for="ops")
+
+    with app.worker():
+        handle = order.submit_sync()
+        handle.answer_sync(handle.question_sync(timeout=30), "done", note="I checked")
+        with pytest.raises(RunFailed, match="caxton effect settle"):
+            handle.result_sync(30)
+        handle.settle_sync("pay", 7)
+        handle.resume_sync()
+        assert handle.result_sync(30) == 7
+    assert calls == [1]
 
 
 def test_a_marker_of_a_new_run_ignores_the_failed_items_of_its_batch(app):

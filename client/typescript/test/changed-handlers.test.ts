@@ -98,6 +98,22 @@ cases(0, {
     assert.equal(await handle.result({ timeout: "30s" }), 1);
   },
 
+  async "a marker in an effect keeps a call of old code on its path"({ call }) {
+    for (const isOld of [false, true]) {
+      const banks: string[] = [];
+      const later = await call(async (run) => {
+        await run.effect("pay", async ({ number }) => {
+          if (!isOld) await run.step("prepare", () => 1);
+          if (isOld || number > 1)
+            banks.push(number > 1 && (await run.version("v", 1)) ? "new" : "old");
+          if (number === 1) throw new DOMException("lost", "TimeoutError");
+        });
+        return run.version("later", 1);
+      });
+      assert.deepEqual([later, banks], [1, isOld ? ["old", "old"] : ["new"]]);
+    }
+  },
+
   async "a recorded failure has the same stack in a replay"({ call }) {
     const stacks = new Set();
     await call(async (run) => {

@@ -132,6 +132,21 @@ cases(1000, {
     }
   },
 
+  async "an answer whose note does not fit can be settled"({ submit }) {
+    let calls = 0;
+    const pay = (): number => {
+      calls++;
+      throw new DOMException("lost", "TimeoutError");
+    };
+    const options = { holdFor: "ops", returns: z.number() };
+    const handle = await submit((run) => run.effect("pay", pay, options));
+    await handle.answer(await handle.question(), "done", { note: "I checked" });
+    await assert.rejects(result(handle), /caxton effect settle/);
+    await handle.settle("pay", 7);
+    await handle.resume();
+    assert.deepEqual([await result(handle), calls], [7, 1]);
+  },
+
   async "an effect before the first read of a failure is no reaction to it"({ submit, app }) {
     const { act } = provider();
     const handle = await failed(

@@ -6,7 +6,7 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from laws import repair_laws
-from laws.evidence import Evidence, observation, pass_of, text
+from laws.evidence import WORKER_FAULTS, Evidence, observation, pass_of, text
 from laws.programs import BODIES, GROUPS, runs, walk
 from laws.timelines import timelines
 
@@ -85,8 +85,20 @@ def same_observations(run):
             if a["digest"] != b["digest"] and not (failed and run.repaired(a["at"], b["at"])):
                 yield "another argument", f"{key} has different digests @{a['at']} and @{b['at']}"
     for key, _ in run.having("version"):
-        if any(value != 3 for value in run.values(key)):
+        if any(value != 3 for value in run.values(key)) and not _follows_lost_try(run, key):
             yield "old version in a new run", f"{key} returned {run.values(key)}"
+
+
+def _follows_lost_try(run, marker):
+    """A try that is lost with its worker can look like one of code without the marker."""
+    seen = min(e["at"] for e in run.find("see", marker))
+    for key, node in run.having("effect"):
+        if marker.startswith(key + "/") and not {"hold", "look_up"} & node.keys():
+            starts = [e for e in run.find("start", key) if e["at"] < seen]
+            asks = [e for e in run.find("ask", key) if e["at"] < seen]
+            if starts and any(pass_of(e) != pass_of(starts[-1]) for e in asks):
+                return any(f.kind in WORKER_FAULTS and f.begin < seen for f in run.faults)
+    return False
 
 
 def _has_failed(run, start, before):

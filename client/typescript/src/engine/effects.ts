@@ -112,7 +112,7 @@ export class Effect {
     return this.options.tries ?? (invited ? TRIES_DEFAULT : 1);
   }
 
-  async #decode({ result, settled }: Entry): Promise<unknown> {
+  async #decode({ result, settled }: { result: Buffer; settled: string }): Promise<unknown> {
     try {
       return await this.#type.decode(result);
     } catch (error) {
@@ -257,14 +257,14 @@ export class Effect {
     const who = question.answeredBy || "a person";
     live.journal.envelopes.require(note);
     if (answer === "repeat") await this.#attempt(number + 1, `repeated, says ${who}`);
-    else if (answer === "done")
-      await this.#end({
-        number,
-        state: DONE,
-        result: Buffer.from(note),
-        settled: `done, says ${who}`,
-      });
-    else
+    else if (answer === "done") {
+      const [result, settled] = [Buffer.from(note), `done, says ${who}`];
+      const stored = await this.#decode({ result, settled }).then(
+        (value): Stored => ({ result, value }),
+        (error: unknown) => ({ result, failure: describe(error, UNUSABLE) }),
+      );
+      await this.#done(number, stored, settled);
+    } else
       await this.#end({
         number,
         state: FAILED,
@@ -286,6 +286,7 @@ export class Effect {
       throw replaced(operation.displaces, this.#key);
     }
     live.checkTimeFor(operation, this.options.holdFor === undefined ? undefined : Infinity);
+    if (settled !== REPEATED) live.history.inDoubt?.delete(this.#key);
     const item = { token: this.#token, begin: { number, settled, charges: this.#charges } };
     const intent = await untilAccepted(live, operation, JSON.stringify(this.#charges), () =>
       write(live, operation, item),

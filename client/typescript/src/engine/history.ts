@@ -19,6 +19,8 @@ export class History {
   changedAt = 0;
   readonly entries = new Map<string, Entry>();
   readonly reached = new Set<string>();
+  /** The effects whose call in an earlier pass may have acted. */
+  inDoubt?: Set<string>;
   /** The effects of earlier passes, by their keys without those of enclosing steps. */
   readonly effectsByName = new Map<string, Entry[]>();
   /** All outcomes up to this number are known. */
@@ -59,7 +61,9 @@ export class History {
       )
         this.#withoutTurn.push(entry);
     for (const entry of entries) {
-      if (entry.kind !== pb.EntryKind.EFFECT || !entry.origin.turn) continue;
+      if (entry.kind !== pb.EntryKind.EFFECT) continue;
+      if (!isSettled(entry)) (this.inDoubt ??= new Set()).add(entry.key);
+      if (!entry.origin.turn) continue;
       const name = entry.key.slice(entry.origin.scopeLength);
       if (!this.effectsByName.get(name)?.push(entry)) this.effectsByName.set(name, [entry]);
     }
@@ -153,6 +157,18 @@ export class History {
     return this.begunIn(`${step}/`).some(
       ({ key, kind }) =>
         kind === pb.EntryKind.EFFECT || kind === pb.EntryKind.CHILD || this.hasActedIn(key),
+    );
+  }
+
+  /** Whether it is in an effect that is in doubt, with no record of how far that got. */
+  mayRepeatOldCall(prefix: string): boolean {
+    return [...(this.inDoubt ?? [])].some(
+      (effect) =>
+        prefix.startsWith(`${effect}/`) &&
+        [...this.entries.values()].every(
+          ({ key, kind }) =>
+            kind === pb.EntryKind.VALUE || key.includes(RETRY) || !key.startsWith(`${effect}/`),
+        ),
     );
   }
 

@@ -317,7 +317,11 @@ export class Run {
     const fullKey = scope.prefix + escape(this.#prefix + key);
     if (!live.ended.done && isPassed(live.scheduler.exchange, scope, fullKey)) return 0;
     const recorded = this.#value(key, ({ origin }) =>
-      origin.insertedAt || live.history.hasUnreached(scope.prefix) ? 0 : current,
+      origin.insertedAt ||
+      live.history.hasUnreached(scope.prefix) ||
+      live.history.mayRepeatOldCall(scope.prefix)
+        ? 0
+        : current,
     );
     if (scope.queue.begun.has(fullKey)) scope.queue.addMarker(fullKey);
     return Number((await recorded).result.toString());

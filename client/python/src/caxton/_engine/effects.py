@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, NoReturn
 
 from caxton import _codec, _failures
 from caxton._engine import pauses, spans
@@ -81,7 +81,10 @@ class Effect:
     async def _result(self, entry: Message) -> Any:
         if self._stored and self._stored[0] == entry.result:
             return self._stored[1]
-        data = await self.live.agent.references.load(entry.result)
+        return await self._decode(entry.result)
+
+    async def _decode(self, stored: bytes) -> Any:
+        data = await self.live.agent.references.load(stored)
         try:
             return self._type.decode(data)
         except PayloadError:
@@ -215,7 +218,11 @@ class Effect:
         if question.answer == "repeat":
             await self._attempt(number + 1, f"repeated, says {who}")
         elif question.answer == "done":
-            await self._end(call, _DONE, result=question.note.encode(), settled=f"done, says {who}")
+            try:
+                await self._decode(note := question.note.encode())
+            except PayloadError as error:
+                await self._keep_unusable(call, error, note)
+            await self._end(call, _DONE, result=note, settled=f"done, says {who}")
         else:
             await self._end(call, _FAILED, failure=_FAILED_BY + who, settled=_FAILED_BY + who)
 
@@ -237,6 +244,8 @@ class Effect:
         _codec.check_type(self._type.type, self._type.what)
         self._check_choice()
         live.check_time_for(operation, held=self.hold_for is not None)
+        if settled != _REPEATED:
+            live.history.in_doubt.discard(self._key)
         begin = pb.BeginEffect(number=number, settled=settled, charges=_messages(self.charges))
         item = pb.RunItem(token=self._token, begin=begin)
         intent = await pauses.until_accepted(
@@ -309,10 +318,13 @@ class Effect:
         try:
             self._stored = await self._type.store(self.live, value)
         except Unusable as unusable:
-            failure = describe(unusable.error, UNUSABLE)
-            await self._end(call, _UNKNOWN, failure=failure, result=unusable.kept, cost_known=True)
-            raise _unusable(self._key, failure) from None
+            await self._keep_unusable(call, unusable.error, unusable.kept)
         await self._end(call, _DONE, result=self._stored[0], settled=settled)
+
+    async def _keep_unusable(self, call: EffectCall, error: Exception, kept: bytes) -> NoReturn:
+        failure = describe(error, UNUSABLE)
+        await self._end(call, _UNKNOWN, failure=failure, result=kept, cost_known=True)
+        raise _unusable(self._key, failure) from None
 
     async def _end(self, call: EffectCall, state: int, **fields: Any) -> None:
         end = pb.EndEffect(number=call.number, state=state, spent=call._spent.values(), **fields)

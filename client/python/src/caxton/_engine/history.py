@@ -28,6 +28,8 @@ class History:
         self.run_id, self.queue = run_id, queue
         self.entries: dict[str, Message] = {}
         self.reached: set[str] = set()
+        # The effects whose call in an earlier pass may have acted.
+        self.in_doubt: set[str] = set()
         # The outcome number of each failed entry.
         self.failures: dict[str, int] = {}
         # All outcomes up to this number are known.
@@ -63,6 +65,8 @@ class History:
             self.learn(entry)
             if entry.origin.repaired and entry.outcome and "caxton-" not in entry.key:
                 self.repaired.setdefault(entry.key[: entry.origin.scope_length], []).append(entry)
+            if entry.kind == pb.ENTRY_KIND_EFFECT and not is_settled(entry):
+                self.in_doubt.add(entry.key)
             if is_passed_marker(entry):
                 self.changed_at = max(self.changed_at, entry.origin.inserted_at)
             owner, retry, number = entry.key.rpartition(RETRY)
@@ -142,6 +146,19 @@ class History:
         """Whether it followed a failure that a resume has retried. A timer then keeps its turn."""
         cause = self.entries[key].origin.turn - 1
         return cause > 0 and all(each.outcome != cause for each in self.entries.values())
+
+    def may_repeat_old_call(self, prefix: str) -> bool:
+        """Whether it is in an effect that is in doubt, with no record of how far that got."""
+        return any(
+            all(
+                entry.kind == pb.ENTRY_KIND_VALUE
+                or RETRY in key
+                or not key.startswith(effect + "/")
+                for key, entry in list(self.entries.items())
+            )
+            for effect in list(self.in_doubt)
+            if prefix.startswith(effect + "/")
+        )
 
     def has_unreached(self, prefix: str, ignored: set[str]) -> bool:
         """Whether the entries without a turn show that an earlier pass got further."""

@@ -309,6 +309,7 @@ class Run(RunContext):
 
         def fresh() -> bytes:
             passed = operation.origin.inserted_at or is_behind
+            passed = passed or live.history.may_repeat_old_call(prefix)
             return b"%d" % (0 if passed or live.history.has_unreached(prefix, ignored) else current)
 
         entry = await call_local(live, operation, lambda: steps.value(live, operation, fresh))

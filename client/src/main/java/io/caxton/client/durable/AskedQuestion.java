@@ -51,6 +51,11 @@ public final class AskedQuestion {
    * first.
    */
   public void answer(String answer, String by) {
+    answer(answer, by, "");
+  }
+
+  /** Answers with a note. If a held effect is "done", the note is its result, as JSON. */
+  public void answer(String answer, String by, String note) {
     CaxtonException.join(
         client
             .questions()
@@ -59,6 +64,7 @@ public final class AskedQuestion {
                     .setQuestionId(id())
                     .setAnswer(answer)
                     .setBy(by)
+                    .setNote(note)
                     .setPermitsSha256(question.getPermitsSha256())
                     .build()));
   }

@@ -68,6 +68,19 @@ record EncodedCall(LiveRun run, Codec codec, String key, Type type, EffectCall<?
         : Optional.empty();
   }
 
+  @Override
+  public Optional<UnusableResult> rejectNote(ByteString note) {
+    try {
+      // Plain text counts as a String.
+      if (!type.equals(String.class)) {
+        Payloads.decode(codec, note, type, "the note of the answer for '" + key + "'");
+      }
+      return Optional.empty();
+    } catch (FinalFailure unfit) {
+      return Optional.of(new UnusableResult(unfit.getMessage(), note, Optional.of(note)));
+    }
+  }
+
   private boolean fits(ByteString json) {
     try {
       return encode(Payloads.decode(codec, json, type, key)).equals(json);

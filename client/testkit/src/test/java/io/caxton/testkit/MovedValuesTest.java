@@ -75,6 +75,33 @@ class MovedValuesTest extends WorkflowTestBase {
     assertThat(handle.result(PATIENCE)).isEqualTo("version 1");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldKeepACallOfOldCodeOnItsPathInsideAnEffect(boolean old) throws Exception {
+    RunHandle<String> handle =
+        start(
+            (run, input) -> {
+              run.effect(
+                  "pay",
+                  String.class,
+                  call -> {
+                    if (!old) {
+                      run.step("prepare", () -> {});
+                    }
+                    if (old || call.number() > 1) {
+                      note(call.number() > 1 && run.version("v", 1) > 0 ? "new" : "old");
+                    }
+                    if (call.number() == 1) {
+                      throw new TimeoutException("lost");
+                    }
+                    return "paid";
+                  });
+              return "version " + run.version("later", 1);
+            });
+    assertThat(handle.result(PATIENCE)).isEqualTo("version 1");
+    assertThat(calls).containsExactlyElementsOf(old ? List.of("old", "old") : List.of("new"));
+  }
+
   @Test
   void shouldRecognizeAnOldRunInsideAnUnfinishedStep() throws Exception {
     start(

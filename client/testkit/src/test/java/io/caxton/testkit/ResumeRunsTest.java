@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.caxton.client.agent.EffectFailed;
+import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.agent.FinalFailure;
 import io.caxton.client.agent.RetryAfter;
 import io.caxton.client.durable.ChildFailed;
@@ -19,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -95,6 +97,30 @@ class ResumeRunsTest extends WorkflowTestBase {
     retry(handle.id(), "quote");
     assertThat(handle.result(PATIENCE)).isEqualTo("version 1");
     assertThat(calls).containsExactly("old", "quote", "ship");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"7", "I checked"})
+  void shouldUseTheNoteOfAnAnswerOrLetAnOperatorSettle(String text) throws Exception {
+    RunHandle<String> handle =
+        start(
+            (run, input) ->
+                "paid "
+                    + run.effect(
+                        "pay",
+                        Integer.class,
+                        EffectPolicy.holdFor("ops"),
+                        call -> {
+                          throw new TimeoutException(note("lost"));
+                        }));
+    handle.awaitQuestion("pay/unknown-1", PATIENCE).answer("done", "ops", text);
+    if (!text.equals("7")) {
+      assertFailsOnce(handle, "caxton effect settle");
+      handle.settle("pay", 7, "ops");
+      handle.resume();
+    }
+    assertThat(handle.result(PATIENCE)).isEqualTo("paid 7");
+    assertThat(calls).containsExactly("lost");
   }
 
   @Test

@@ -239,7 +239,13 @@ final class Effect {
             : "the default";
     switch (question.getAnswer()) {
       case "repeat" -> attempt(one.number() + 1, "repeated, says " + who);
-      case "done" -> done(one, question.getNoteBytes(), "done, says " + who);
+      case "done" -> {
+        ByteString note = question.getNoteBytes();
+        if (call instanceof UnusableResult.Reader reader) {
+          reader.rejectNote(note).ifPresent(unfit -> threw(one, unfit, true));
+        }
+        done(one, note, "done, says " + who);
+      }
       default ->
           one.end(
               EFFECT_STATE_FAILED,
@@ -250,7 +256,11 @@ final class Effect {
   /** Makes the call if the cluster lets this try begin. */
   private void attempt(int number, String settled) {
     live.arguments.check(operation);
+    boolean inDoubt = settled.equals(REPEATED);
     synchronized (live.lock) {
+      if (!inDoubt) {
+        live.history.inDoubt.remove(key);
+      }
       if (live.history.find(operation.key).isEmpty()) {
         live.root.queue().expected.passed.check(operation);
         if (operation.origin.getInsertedAt() > 0) {
@@ -274,7 +284,6 @@ final class Effect {
       return;
     }
     EffectTry one = new EffectTry(operation, number);
-    boolean inDoubt = settled.equals(REPEATED);
     // The worker stops its runs on another thread, which may not have reached this one yet.
     live.interrupted();
     if (operation.stopped.isDone() && !inDoubt) {

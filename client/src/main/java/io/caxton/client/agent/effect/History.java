@@ -35,6 +35,10 @@ final class History {
   final Map<String, List<RecordedEffect>> repaired = new HashMap<>();
 
   final Set<String> reached = new HashSet<>();
+
+  /** The effects whose call in an earlier pass may have acted. */
+  final Set<String> inDoubt = new HashSet<>();
+
   volatile String runId;
 
   /** All outcomes up to this number are known. */
@@ -104,6 +108,9 @@ final class History {
       }
       if (entry.getOrigin().getSite() != 0) {
         lastThreadOutcome = Math.max(lastThreadOutcome, entry.getOutcome());
+      }
+      if (entry.getKind() == EntryKind.ENTRY_KIND_EFFECT && !isSettled(entry)) {
+        inDoubt.add(key);
       }
       if (isPassedMarker(entry)) {
         changedAt = Math.max(changedAt, entry.getOrigin().getInsertedAt());
@@ -224,6 +231,19 @@ final class History {
                 Comparator.comparingInt(Origin::getTurn)
                     .thenComparing(origin -> origin.getInsertedAt() == 0)))
         .toList();
+  }
+
+  /** Whether it is in an effect that is in doubt, with no record of how far that got. */
+  boolean mayRepeatOldCall(String prefix) {
+    return inDoubt.stream()
+        .map(effect -> effect + '/')
+        .filter(prefix::startsWith)
+        .anyMatch(
+            inside ->
+                entries.values().stream()
+                    .filter(entry -> entry.getKind() != EntryKind.ENTRY_KIND_VALUE)
+                    .map(RecordedEffect::getKey)
+                    .noneMatch(key -> key.startsWith(inside) && !key.contains(Keys.RETRY)));
   }
 
   /** Whether the entries without a turn show that an earlier pass got further. */

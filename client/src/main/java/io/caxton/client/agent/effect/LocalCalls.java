@@ -58,7 +58,8 @@ public final class LocalCalls {
           synchronized (live.lock) {
             boolean passed =
                 operation.origin.getInsertedAt() > 0
-                    || live.history.hasUnreached(live.keySpace().prefix);
+                    || live.history.hasUnreached(live.keySpace().prefix)
+                    || live.history.mayRepeatOldCall(live.keySpace().prefix);
             return Integer.toString(passed ? 0 : current);
           }
         };

@@ -17,6 +17,9 @@ public final class UnusableResult extends RuntimeException {
   public interface Reader {
     /** Returns the result, if the kept bytes are now usable. */
     Optional<ByteString> recover(ByteString kept);
+
+    /** Returns the problem if a person's note cannot be decoded as the result. */
+    Optional<UnusableResult> rejectNote(ByteString note);
   }
 
   static Optional<ByteString> recover(Object code, RecordedEffect entry) {
