@@ -295,7 +295,7 @@ async def test_a_marker_in_an_effect_keeps_a_call_of_old_code_on_its_path(app, i
     @app.task(backoff=0)
     async def buy(run: Run):
         async def pay(call):
-            if not is_old:
+            if not is_old or call.number > 1:
                 await run.step("prepare", int)
             if is_old or call.number > 1:
                 banks.append("new" if call.number > 1 and await run.version("v", 1) else "old")

@@ -103,7 +103,7 @@ cases(0, {
       const banks: string[] = [];
       const later = await call(async (run) => {
         await run.effect("pay", async ({ number }) => {
-          if (!isOld) await run.step("prepare", () => 1);
+          if (!isOld || number > 1) await run.step("prepare", () => 1);
           if (isOld || number > 1)
             banks.push(number > 1 && (await run.version("v", 1)) ? "new" : "old");
           if (number === 1) throw new DOMException("lost", "TimeoutError");

@@ -81,6 +81,8 @@ export class Effect {
 
   async run(): Promise<unknown> {
     const { history } = this.live;
+    // Such an effect is repeated only if it did not act.
+    if (this.options.lookUp || this.operation.held) history.inDoubt?.delete(this.#key);
     let entry = history.entries.get(this.#key);
     if (entry && history.settled(this.#key + ABORTED)) throw this.#aborted();
     if (entry && history.pausedTries?.get(this.#key) === entry.tries)
@@ -286,7 +288,6 @@ export class Effect {
       throw replaced(operation.displaces, this.#key);
     }
     live.checkTimeFor(operation, this.options.holdFor === undefined ? undefined : Infinity);
-    if (settled !== REPEATED) live.history.inDoubt?.delete(this.#key);
     const item = { token: this.#token, begin: { number, settled, charges: this.#charges } };
     const intent = await untilAccepted(live, operation, JSON.stringify(this.#charges), () =>
       write(live, operation, item),

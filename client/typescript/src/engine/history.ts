@@ -19,7 +19,7 @@ export class History {
   changedAt = 0;
   readonly entries = new Map<string, Entry>();
   readonly reached = new Set<string>();
-  /** The effects whose call in an earlier pass may have acted. */
+  /** The effects that may have acted in an earlier pass, with no record of how far they got. */
   inDoubt?: Set<string>;
   /** The effects of earlier passes, by their keys without those of enclosing steps. */
   readonly effectsByName = new Map<string, Entry[]>();
@@ -73,6 +73,9 @@ export class History {
       this.repaired ??= new Map();
       if (!this.repaired.get(prefix)?.push(entry)) this.repaired.set(prefix, [entry]);
     }
+    for (const { key, kind } of this.inDoubt ? entries : [])
+      if (kind !== pb.EntryKind.VALUE && !key.includes(RETRY))
+        for (const outer of outerKeys(key)) this.inDoubt?.delete(outer);
     const unnumbered = entries
       .filter((entry) => isSettled(entry) && !entry.outcome)
       .sort((a, b) => a.endedPosition - b.endedPosition || a.index - b.index);
@@ -160,16 +163,8 @@ export class History {
     );
   }
 
-  /** Whether it is in an effect that is in doubt, with no record of how far that got. */
   mayRepeatOldCall(prefix: string): boolean {
-    return [...(this.inDoubt ?? [])].some(
-      (effect) =>
-        prefix.startsWith(`${effect}/`) &&
-        [...this.entries.values()].every(
-          ({ key, kind }) =>
-            kind === pb.EntryKind.VALUE || key.includes(RETRY) || !key.startsWith(`${effect}/`),
-        ),
-    );
+    return outerKeys(prefix).some((outer) => this.inDoubt?.has(outer));
   }
 
   /** Whether the entries without a turn show that an earlier pass got further. */
@@ -190,6 +185,10 @@ export class History {
     }
     return false;
   }
+}
+
+function outerKeys(key: string): string[] {
+  return [...key.matchAll(/\//g)].map(({ index }) => key.slice(0, index));
 }
 
 export function isPassedMarker({ key, origin }: Entry): boolean {

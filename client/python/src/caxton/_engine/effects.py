@@ -62,6 +62,8 @@ class Effect:
         self._error: Exception | None = None
         self._retry_after: float | None = None
         self._stored: tuple[bytes, Any] | None = None
+        if self.look_up is not None or self.hold_for is not None:
+            live.history.in_doubt.discard(self._key)  # It is repeated only if it did not act.
         entry = live.history.entries.get(self._key)
         paused = entry and live.history.paused_tries.get(self._key) == entry.tries
         self._unknowns = min(entry.unknowns, self._tries_max() - 1) if entry and paused else 0
@@ -244,8 +246,6 @@ class Effect:
         _codec.check_type(self._type.type, self._type.what)
         self._check_choice()
         live.check_time_for(operation, held=self.hold_for is not None)
-        if settled != _REPEATED:
-            live.history.in_doubt.discard(self._key)
         begin = pb.BeginEffect(number=number, settled=settled, charges=_messages(self.charges))
         item = pb.RunItem(token=self._token, begin=begin)
         intent = await pauses.until_accepted(

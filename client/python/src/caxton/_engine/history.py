@@ -1,6 +1,6 @@
 """The entries of a run that one invocation of its handler knows."""
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from itertools import accumulate
 
 from caxton._engine.keys import RETRY
@@ -13,6 +13,10 @@ def is_settled(entry: Message) -> bool:
 
 def is_passed_marker(entry: Message) -> bool:
     return bool(entry.origin.inserted_at and entry.origin.scope_length == len(entry.key))
+
+
+def _paths(key: str) -> Iterator[str]:
+    return accumulate(key.split("/"), "{}/{}".format)
 
 
 # Ends the key of an entry that withdraws a recorded timeout, or a step that followed it.
@@ -28,7 +32,7 @@ class History:
         self.run_id, self.queue = run_id, queue
         self.entries: dict[str, Message] = {}
         self.reached: set[str] = set()
-        # The effects whose call in an earlier pass may have acted.
+        # The effects that may have acted in an earlier pass, with no record of how far they got.
         self.in_doubt: set[str] = set()
         # The outcome number of each failed entry.
         self.failures: dict[str, int] = {}
@@ -78,6 +82,9 @@ class History:
                 self._without_turn.append(entry)
         self._without_turn += filter(self._is_in_unfinished_step, entries)
         self._without_turn += filter(self._may_have_paid, followers)
+        for entry in entries if self.in_doubt else ():
+            if entry.kind != pb.ENTRY_KIND_VALUE and RETRY not in entry.key:
+                self.in_doubt.difference_update(_paths(entry.key.rpartition("/")[0]))
         unnumbered = [entry for entry in entries if is_settled(entry) and not entry.outcome]
         unnumbered.sort(key=lambda entry: (entry.ended_position, entry.index))
         self._ranks = {entry.key: rank for rank, entry in enumerate(unnumbered, -len(unnumbered))}
@@ -148,17 +155,7 @@ class History:
         return cause > 0 and all(each.outcome != cause for each in self.entries.values())
 
     def may_repeat_old_call(self, prefix: str) -> bool:
-        """Whether it is in an effect that is in doubt, with no record of how far that got."""
-        return any(
-            all(
-                entry.kind == pb.ENTRY_KIND_VALUE
-                or RETRY in key
-                or not key.startswith(effect + "/")
-                for key, entry in list(self.entries.items())
-            )
-            for effect in list(self.in_doubt)
-            if prefix.startswith(effect + "/")
-        )
+        return not self.in_doubt.isdisjoint(_paths(prefix))
 
     def has_unreached(self, prefix: str, ignored: set[str]) -> bool:
         """Whether the entries without a turn show that an earlier pass got further."""
@@ -166,7 +163,7 @@ class History:
             entry.key.startswith(prefix)
             and entry.key not in self.reached
             and not self._is_nested(entry, prefix)
-            and ignored.isdisjoint(accumulate(entry.key.split("/"), "{}/{}".format))
+            and ignored.isdisjoint(_paths(entry.key))
             for entry in self._without_turn
         )
 

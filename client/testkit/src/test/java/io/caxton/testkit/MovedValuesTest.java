@@ -85,7 +85,7 @@ class MovedValuesTest extends WorkflowTestBase {
                   "pay",
                   String.class,
                   call -> {
-                    if (!old) {
+                    if (!old || call.number() > 1) {
                       run.step("prepare", () -> {});
                     }
                     if (old || call.number() > 1) {

@@ -73,6 +73,9 @@ final class Effect {
   }
 
   RecordedEffect run() {
+    if (isCautious()) {
+      live.history.inDoubt.remove(key); // It is repeated only if it did not act.
+    }
     RecordedEffect entry = live.history.find(key).orElse(RecordedEffect.getDefaultInstance());
     if (live.history.pausedTry(key) == entry.getTries()) {
       unknowns = Math.min(entry.getUnknowns(), triesMax() - 1);
@@ -256,11 +259,7 @@ final class Effect {
   /** Makes the call if the cluster lets this try begin. */
   private void attempt(int number, String settled) {
     live.arguments.check(operation);
-    boolean inDoubt = settled.equals(REPEATED);
     synchronized (live.lock) {
-      if (!inDoubt) {
-        live.history.inDoubt.remove(key);
-      }
       if (live.history.find(operation.key).isEmpty()) {
         live.root.queue().expected.passed.check(operation);
         if (operation.origin.getInsertedAt() > 0) {
@@ -284,6 +283,7 @@ final class Effect {
       return;
     }
     EffectTry one = new EffectTry(operation, number);
+    boolean inDoubt = settled.equals(REPEATED);
     // The worker stops its runs on another thread, which may not have reached this one yet.
     live.interrupted();
     if (operation.stopped.isDone() && !inDoubt) {

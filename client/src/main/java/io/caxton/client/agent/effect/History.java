@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The entries of a run that one invocation of its handler knows. */
 final class History {
@@ -36,8 +37,8 @@ final class History {
 
   final Set<String> reached = new HashSet<>();
 
-  /** The effects whose call in an earlier pass may have acted. */
-  final Set<String> inDoubt = new HashSet<>();
+  /** The effects that may have acted in an earlier pass, with no record of how far they got. */
+  final Set<String> inDoubt = ConcurrentHashMap.newKeySet();
 
   volatile String runId;
 
@@ -132,6 +133,12 @@ final class History {
     run.getEntriesList().stream()
         .filter(entry -> entry.getOrigin().getRepaired() && mayHavePaid(entry))
         .forEach(withoutTurn::add);
+    if (!inDoubt.isEmpty()) {
+      run.getEntriesList().stream()
+          .filter(entry -> entry.getKind() != EntryKind.ENTRY_KIND_VALUE)
+          .filter(entry -> !entry.getKey().contains(Keys.RETRY))
+          .forEach(entry -> outerKeys(entry.getKey(), 0).forEach(inDoubt::remove));
+    }
   }
 
   /** If a resume has cleared its turn, a new marker must not lead around it. */
@@ -233,17 +240,14 @@ final class History {
         .toList();
   }
 
-  /** Whether it is in an effect that is in doubt, with no record of how far that got. */
   boolean mayRepeatOldCall(String prefix) {
-    return inDoubt.stream()
-        .map(effect -> effect + '/')
-        .filter(prefix::startsWith)
-        .anyMatch(
-            inside ->
-                entries.values().stream()
-                    .filter(entry -> entry.getKind() != EntryKind.ENTRY_KIND_VALUE)
-                    .map(RecordedEffect::getKey)
-                    .noneMatch(key -> key.startsWith(inside) && !key.contains(Keys.RETRY)));
+    return outerKeys(prefix, 0).anyMatch(inDoubt::contains);
+  }
+
+  private static Stream<String> outerKeys(String key, int from) {
+    return IntStream.range(from, key.length())
+        .filter(i -> key.charAt(i) == '/')
+        .mapToObj(i -> key.substring(0, i));
   }
 
   /** Whether the entries without a turn show that an earlier pass got further. */
@@ -258,10 +262,7 @@ final class History {
 
   /** A replay skips whatever was recorded inside a step, an effect or a group. */
   private boolean isNested(RecordedEffect entry, String prefix) {
-    String key = entry.getKey();
-    return IntStream.range(prefix.length(), key.length())
-        .filter(i -> key.charAt(i) == '/')
-        .mapToObj(i -> key.substring(0, i))
+    return outerKeys(entry.getKey(), prefix.length())
         .filter(reached::contains)
         .anyMatch(
             outer ->
