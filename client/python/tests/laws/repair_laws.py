@@ -1,9 +1,10 @@
 """Judges what resumes, pauses, moves and continuations did to a run."""
 
+import math
 from collections import defaultdict
 from itertools import pairwise
 
-from laws.evidence import pass_of
+from laws.evidence import WORKER_FAULTS, pass_of
 from laws.programs import BODIES
 
 
@@ -113,7 +114,9 @@ def _effective_asks(run, key):
     ends = {pass_of(e): e["at"] for e in run.find("raise")}
     started = {pass_of(e) for e in run.find("start", key)}
     asks = run.find("ask", key)
-    timely = [e for e in asks if pass_of(e) in started or e["at"] <= ends.get(pass_of(e), e["at"])]
+    # A pass that unwinds releases its permits. Only a lost worker leaves an intent without a call.
+    other_end = 0 if started and not any(f.kind in WORKER_FAULTS for f in run.faults) else math.inf
+    timely = [e for e in asks if pass_of(e) in started or e["at"] < ends.get(pass_of(e), other_end)]
     return timely or asks
 
 

@@ -100,6 +100,7 @@ def overlapping():
 USED, TWO_KEYS = "8 outcome changed after a call used it", "5 two keys for one effect"
 CASES = [
     ("", declined().resume("pay").ok("pay")),
+    ("", Incident().ask("held").replay().fails("pay").ok("held").fails_again("pay")),
     ("", declined().ok("step").resume("pay").ok("pay").ok("step")),
     ("", fallback("held").failure("pay").result("held", 2).ok("sought")),
     (
