@@ -271,45 +271,6 @@ async def test_a_new_version_marker_does_not_change_a_winner(app):
     assert paid == ["bob"]
 
 
-async def test_a_marker_in_a_held_effect_does_not_take_its_question_for_old_code(app):
-    @app.task
-    async def buy(run: Run):
-        async def pay(call):
-            if call.number == 1:
-                raise TimeoutError("lost")
-            return await run.version("v", 1)
-
-        return await run.effect("pay", pay, hold_for="ops")
-
-    async with app.worker():
-        question = await (handle := await buy.submit()).question(timeout=30)
-    await handle.answer(question, "repeat")
-    async with app.worker():
-        assert await handle.result(30) == 1
-
-
-@pytest.mark.parametrize("is_old", [False, True])
-async def test_a_marker_in_an_effect_keeps_a_call_of_old_code_on_its_path(app, is_old):
-    banks = []
-
-    @app.task(backoff=0)
-    async def buy(run: Run):
-        async def pay(call):
-            if not is_old or call.number > 1:
-                await run.step("prepare", int)
-            if is_old or call.number > 1:
-                banks.append("new" if call.number > 1 and await run.version("v", 1) else "old")
-            if call.number == 1:
-                raise TimeoutError("lost")
-
-        await run.effect("pay", pay)
-        return await run.version("later", 1)
-
-    async with app.worker():
-        assert await buy.call() == 1
-    assert banks == (["old", "old"] if is_old else ["new"])
-
-
 async def test_a_marker_recognizes_an_old_run_inside_an_unfinished_step(app):
     async def tool(run):
         await run.effect(f"pay{run.attempt}", lambda call: 1)

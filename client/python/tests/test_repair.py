@@ -1,7 +1,6 @@
 """Resuming, declared options, versions and continuations."""
 
 import asyncio
-import contextlib
 import os
 import subprocess
 import time
@@ -135,34 +134,6 @@ def test_children_are_resumed_in_any_order(app, queues):
     assert reports == ["alert", "failed", "paid"]
 
 
-@pytest.mark.parametrize("inside", ["handler", "step", "child"])
-def test_a_new_marker_knows_a_payment_that_followed_a_retried_failure(app, inside):
-    provider = Provider("quote", "ship")
-
-    @app.task
-    async def pay(run: Run, way: str):
-        await provider(run, way)
-
-    @app.task
-    async def order(run: Run) -> int:
-        with contextlib.suppress(EffectFailed):
-            await provider(run, "quote")
-        way = "new" if not provider.down and await run.version("way", 1) else "old"
-        if inside == "child":
-            await run.call(way, pay, way)
-        else:
-            await (run.step(way, provider, run, way) if inside == "step" else provider(run, way))
-        await provider(run, "ship")
-        return await run.version("later", 1)
-
-    with app.worker():
-        handle = failed(order.submit_sync())
-        provider.down.clear()
-        handle.resume_sync(retry=["quote"])
-        assert handle.result_sync(30) == 1
-    assert provider.calls == ["old", "quote", "ship"]
-
-
 def test_an_answer_whose_note_does_not_fit_can_be_settled(app):
     calls = []
 
@@ -183,30 +154,6 @@ def test_an_answer_whose_note_does_not_fit_can_be_settled(app):
         handle.resume_sync()
         assert handle.result_sync(30) == 7
     assert calls == [1]
-
-
-def test_a_marker_of_a_new_run_ignores_the_failed_items_of_its_batch(app):
-    provider = Provider(*(f"pay-{n}" for n in range(6)))
-
-    @app.task
-    async def order(run: Run) -> list[int]:
-        permits = asyncio.Semaphore(2)
-
-        async def item(n):
-            async with permits:
-                await provider(run, f"pay-{n}")
-                return await run.version(f"v-{n}", 1)
-
-        results = await asyncio.gather(*map(item, range(6)), return_exceptions=True)
-        if provider.down:
-            raise results[0]
-        return results
-
-    with app.worker():
-        handle = failed(order.submit_sync())
-        provider.down.clear()
-        handle.resume_sync(retry=["pay-*"])
-        assert handle.result_sync(30) == [1] * 6
 
 
 def test_a_timer_that_followed_the_repaired_failure_causes_no_further_replays(app):

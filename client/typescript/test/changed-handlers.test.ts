@@ -1,8 +1,17 @@
 // A replay can run other code, or see other values, than the first pass.
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
-import { RetryAfter, type Run } from "caxton-sdk";
+import { FinalFailure, RetryAfter, type Run } from "caxton-sdk";
 import { cases, gate, replay, untilSuspended } from "./serving.js";
+
+type Preparation = (run: Run, key: string) => Promise<unknown>;
+const PREPARATIONS: Record<string, Preparation> = {
+  nothing: () => Promise.resolve(),
+  step: (run, key) => run.step(key, () => 1),
+  effect: (run, key) => run.effect(key, () => 1),
+  sleep: (run, key) => run.sleep(key, "50ms"),
+  failure: (run, key) => run.step(key, () => Promise.reject(new FinalFailure("no"))).catch(() => 0),
+};
 
 cases(0, {
   async "long: an inserted step keeps its place in later replays"({ call }) {
@@ -99,19 +108,56 @@ cases(0, {
   },
 
   async "a marker in an effect keeps a call of old code on its path"({ call }) {
-    for (const isOld of [false, true]) {
+    const kinds = Object.values(PREPARATIONS);
+    const check = async (old: Preparation, added: Preparation) => {
       const banks: string[] = [];
       const later = await call(async (run) => {
-        await run.effect("pay", async ({ number }) => {
-          if (!isOld || number > 1) await run.step("prepare", () => 1);
-          if (isOld || number > 1)
-            banks.push(number > 1 && (await run.version("v", 1)) ? "new" : "old");
-          if (number === 1) throw new DOMException("lost", "TimeoutError");
+        await run.effect("pay", async () => {
+          await old(run, "old");
+          if (banks.length) await added(run, "added");
+          banks.push(banks.length && (await run.version("v", 1)) ? "new" : "old");
+          if (banks.length === 1) throw new DOMException("lost", "TimeoutError");
         });
         return run.version("later", 1);
       });
-      assert.deepEqual([later, banks], [1, isOld ? ["old", "old"] : ["new"]]);
-    }
+      assert.deepEqual([later, banks], [1, ["old", "old"]], `${old.name}, ${added.name}`);
+    };
+    await Promise.all(kinds.flatMap((old) => kinds.map((added) => check(old, added))));
+  },
+
+  async "long: a marker is new if the earlier try cannot have reached it"(fixture) {
+    const { server, app, worker, submit } = fixture;
+    const check = async (stop: string) => {
+      let tries = 0;
+      const flaky = () => {
+        if (tries === 1) throw new DOMException("lost", "TimeoutError");
+      };
+      const handle = await submit((run) =>
+        run.effect(
+          "pay",
+          async () => {
+            tries++;
+            await run.step("prepare", () => 1);
+            if (stop === "question") await run.ask("approve", "Pay?");
+            else if (stop === "unknown") await run.effect("inner", flaky);
+            else flaky();
+            return run.version("v", 1);
+          },
+          stop === "lookUp" ? { lookUp: () => undefined } : {},
+        ),
+      );
+      if (stop === "question") {
+        await untilSuspended(server, handle);
+        await worker.stop();
+        await handle.answer(await handle.question(), "yes");
+        fixture.worker = await server.serve(app, { cachedRuns: 0 });
+      } else if (stop === "unknown") {
+        await assert.rejects(handle.result({ timeout: "30s" }), /is unknown/);
+        await handle.resume();
+      }
+      assert.deepEqual([await handle.result({ timeout: "30s" }), tries], [1, 2], stop);
+    };
+    for (const stop of ["question", "unknown", "lookUp"]) await check(stop);
   },
 
   async "a recorded failure has the same stack in a replay"({ call }) {

@@ -11,10 +11,12 @@ from laws.judge import Violation, judge
 from laws.programs import walk
 from laws.shrinker import shrink
 
+MARKER = [{"id": "v", "op": "version", "of": []}]
 NODES = {
     "step": {"op": "step", "tries": 2, "says": True},
     "pay": {"op": "effect", "tries": 1},
-    "held": {"op": "effect", "tries": 1, "hold": "repeat"},
+    "outer": {"op": "effect", "tries": 1, "of": MARKER},
+    "held": {"op": "effect", "tries": 1, "hold": "repeat", "of": MARKER},
     "sought": {"op": "effect", "tries": 1, "look_up": "absent"},
     "now": {"op": "now"},
     "version": {"op": "version"},
@@ -86,6 +88,13 @@ def answered(answer):
     return called("held", "lost").add("answer", key="held", answer=answer)
 
 
+def old_in_repeat(key, fault):
+    story = Story().add("ask", key=key).call(key, "lost").fault(fault).replay().add("ask", key=key)
+    if key == "held":
+        story.add("answer", key=key, answer="repeat")
+    return story.call(key).see(f"{key}/v", 0)
+
+
 REPEAT, UNGUARDED = "3 repeat after 'ok'", "4 repeat without its look-up or person"
 CASES = [
     ("", Story().see("now", 1).replay().see("now", 1).see("version", 3)),
@@ -93,6 +102,9 @@ CASES = [
     ("1 another order", Story().see("now").see("version", 3).replay().see("version", 3)),
     ("1 another argument", called("pay").replay().result("pay", 1, digest="other")),
     ("1 old version in a new run", Story().see("version", 0)),
+    ("", old_in_repeat("outer", "kill")),
+    ("1 old version in a new run", old_in_repeat("outer", "quota")),
+    ("1 old version in a new run", old_in_repeat("held", "kill")),
     ("2 changed value", called("step").result("step", 1, data=0)),
     ("2 changed value", Story().result("pay", 1)),
     ("2 changed input", Story().replay(data=1)),

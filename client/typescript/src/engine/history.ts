@@ -1,5 +1,6 @@
 import { pb } from "../protocol/index.js";
-import { RETRY } from "./keys.js";
+import { outerKeys, RETRY } from "./keys.js";
+import { inDoubt } from "./lost-tries.js";
 
 /** Followed by the `insertedAt` of operations that were taken for new code, but had lost a race. */
 export const LOSER = "caxton-loser-";
@@ -61,9 +62,7 @@ export class History {
       )
         this.#withoutTurn.push(entry);
     for (const entry of entries) {
-      if (entry.kind !== pb.EntryKind.EFFECT) continue;
-      if (!isSettled(entry)) (this.inDoubt ??= new Set()).add(entry.key);
-      if (!entry.origin.turn) continue;
+      if (entry.kind !== pb.EntryKind.EFFECT || !entry.origin.turn) continue;
       const name = entry.key.slice(entry.origin.scopeLength);
       if (!this.effectsByName.get(name)?.push(entry)) this.effectsByName.set(name, [entry]);
     }
@@ -73,9 +72,7 @@ export class History {
       this.repaired ??= new Map();
       if (!this.repaired.get(prefix)?.push(entry)) this.repaired.set(prefix, [entry]);
     }
-    for (const { key, kind } of this.inDoubt ? entries : [])
-      if (kind !== pb.EntryKind.VALUE && !key.includes(RETRY))
-        for (const outer of outerKeys(key)) this.inDoubt?.delete(outer);
+    this.inDoubt = inDoubt(entries);
     const unnumbered = entries
       .filter((entry) => isSettled(entry) && !entry.outcome)
       .sort((a, b) => a.endedPosition - b.endedPosition || a.index - b.index);
@@ -185,10 +182,6 @@ export class History {
     }
     return false;
   }
-}
-
-function outerKeys(key: string): string[] {
-  return [...key.matchAll(/\//g)].map(({ index }) => key.slice(0, index));
 }
 
 export function isPassedMarker({ key, origin }: Entry): boolean {

@@ -19,3 +19,8 @@ export function kindName(kind: pb.EntryKind): string {
 
 /** Ends the key of the entry that takes the place of an aborted effect's outcome. */
 export const ABORTED = "/caxton-aborted";
+
+/** Returns the keys inside which this one can be nested. */
+export function outerKeys(key: string): string[] {
+  return [...key.matchAll(/\//g)].map(({ index }) => key.slice(0, index));
+}

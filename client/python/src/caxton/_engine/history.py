@@ -1,9 +1,9 @@
 """The entries of a run that one invocation of its handler knows."""
 
-from collections.abc import Iterator, Sequence
-from itertools import accumulate
+from collections.abc import Sequence
 
-from caxton._engine.keys import RETRY
+from caxton._engine.keys import RETRY, paths
+from caxton._engine.lost_tries import in_doubt
 from caxton._protocol import Message, pb
 
 
@@ -13,10 +13,6 @@ def is_settled(entry: Message) -> bool:
 
 def is_passed_marker(entry: Message) -> bool:
     return bool(entry.origin.inserted_at and entry.origin.scope_length == len(entry.key))
-
-
-def _paths(key: str) -> Iterator[str]:
-    return accumulate(key.split("/"), "{}/{}".format)
 
 
 # Ends the key of an entry that withdraws a recorded timeout, or a step that followed it.
@@ -69,8 +65,6 @@ class History:
             self.learn(entry)
             if entry.origin.repaired and entry.outcome and "caxton-" not in entry.key:
                 self.repaired.setdefault(entry.key[: entry.origin.scope_length], []).append(entry)
-            if entry.kind == pb.ENTRY_KIND_EFFECT and not is_settled(entry):
-                self.in_doubt.add(entry.key)
             if is_passed_marker(entry):
                 self.changed_at = max(self.changed_at, entry.origin.inserted_at)
             owner, retry, number = entry.key.rpartition(RETRY)
@@ -82,9 +76,7 @@ class History:
                 self._without_turn.append(entry)
         self._without_turn += filter(self._is_in_unfinished_step, entries)
         self._without_turn += filter(self._may_have_paid, followers)
-        for entry in entries if self.in_doubt else ():
-            if entry.kind != pb.ENTRY_KIND_VALUE and RETRY not in entry.key:
-                self.in_doubt.difference_update(_paths(entry.key.rpartition("/")[0]))
+        self.in_doubt = in_doubt(entries)
         unnumbered = [entry for entry in entries if is_settled(entry) and not entry.outcome]
         unnumbered.sort(key=lambda entry: (entry.ended_position, entry.index))
         self._ranks = {entry.key: rank for rank, entry in enumerate(unnumbered, -len(unnumbered))}
@@ -155,7 +147,7 @@ class History:
         return cause > 0 and all(each.outcome != cause for each in self.entries.values())
 
     def may_repeat_old_call(self, prefix: str) -> bool:
-        return not self.in_doubt.isdisjoint(_paths(prefix))
+        return not self.in_doubt.isdisjoint(paths(prefix))
 
     def has_unreached(self, prefix: str, ignored: set[str]) -> bool:
         """Whether the entries without a turn show that an earlier pass got further."""
@@ -163,7 +155,7 @@ class History:
             entry.key.startswith(prefix)
             and entry.key not in self.reached
             and not self._is_nested(entry, prefix)
-            and ignored.isdisjoint(_paths(entry.key))
+            and ignored.isdisjoint(paths(entry.key))
             for entry in self._without_turn
         )
 

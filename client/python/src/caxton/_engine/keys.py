@@ -2,6 +2,8 @@
 
 import re
 from collections import Counter
+from collections.abc import Iterator
+from itertools import accumulate
 
 from caxton._protocol import enum_name, pb
 from caxton._runtime.lazy import lazy
@@ -35,6 +37,11 @@ def escape(key: str) -> str:
     if not _UNSAFE.search(key):
         return key
     return _UNSAFE.sub(lambda unsafe: ":" + unsafe[0].encode(errors="replace").hex(":"), key)
+
+
+def paths(key: str) -> Iterator[str]:
+    """Returns the keys inside which this one can be nested, followed by itself."""
+    return accumulate(key.split("/"), "{}/{}".format)
 
 
 def kind_name(kind: int) -> str:

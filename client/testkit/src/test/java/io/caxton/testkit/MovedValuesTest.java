@@ -3,12 +3,10 @@ package io.caxton.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.durable.RunHandle;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -52,54 +50,6 @@ class MovedValuesTest extends WorkflowTestBase {
             })
         .result(PATIENCE);
     assertThat(calls).containsExactly("a", "b");
-  }
-
-  @Test
-  void shouldNotTakeTheQuestionOfAHeldEffectForOldCode() throws Exception {
-    RunHandle<String> handle =
-        start(
-            (run, input) ->
-                run.effect(
-                    "pay",
-                    String.class,
-                    EffectPolicy.holdFor("ops"),
-                    call -> {
-                      if (call.number() == 1) {
-                        throw new TimeoutException("lost");
-                      }
-                      return "version " + run.version("v", 1);
-                    }));
-    var question = handle.awaitQuestion("pay/unknown-1", PATIENCE);
-    awaitSuspended(handle, "");
-    question.answer("repeat");
-    assertThat(handle.result(PATIENCE)).isEqualTo("version 1");
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void shouldKeepACallOfOldCodeOnItsPathInsideAnEffect(boolean old) throws Exception {
-    RunHandle<String> handle =
-        start(
-            (run, input) -> {
-              run.effect(
-                  "pay",
-                  String.class,
-                  call -> {
-                    if (!old || call.number() > 1) {
-                      run.step("prepare", () -> {});
-                    }
-                    if (old || call.number() > 1) {
-                      note(call.number() > 1 && run.version("v", 1) > 0 ? "new" : "old");
-                    }
-                    if (call.number() == 1) {
-                      throw new TimeoutException("lost");
-                    }
-                    return "paid";
-                  });
-              return "version " + run.version("later", 1);
-            });
-    assertThat(handle.result(PATIENCE)).isEqualTo("version 1");
-    assertThat(calls).containsExactlyElementsOf(old ? List.of("old", "old") : List.of("new"));
   }
 
   @Test

@@ -54,7 +54,8 @@ final class EffectStore {
         .backlog()
         .on(
             StoredJob.Kind.KIND_ABANDON_INTENTS,
-            (fleet, runId, position) -> abandonIntents(fleet, runId, Long.parseLong(position)));
+            (fleet, runId, position) ->
+                abandonIntents(fleet, runId, Long.parseLong(position), true));
   }
 
   static String id(String runId, int index) {
@@ -322,7 +323,7 @@ final class EffectStore {
     }
     if (end.getState() == EffectState.EFFECT_STATE_UNKNOWN) {
       boolean known = end.getCostKnown() && replica.progress().hasSafeguards();
-      RecordedEffect unknown = abandon(fleet, effect, known ? end.getSpentList() : List.of());
+      RecordedEffect unknown = abandon(fleet, effect, known ? end.getSpentList() : List.of(), true);
       return asItIs(
           end.getFailure().isEmpty() || !replica.progress().hasSafeguards()
               ? unknown
@@ -364,13 +365,13 @@ final class EffectStore {
   }
 
   void abandonIntents(Fleet fleet, String runId) {
-    abandonIntents(fleet, runId, replica.progress().position());
+    abandonIntents(fleet, runId, replica.progress().position(), true);
   }
 
   /**
    * Until a sweep gets to an intent of an ended attempt, reads and new tries treat it as unknown.
    */
-  void abandonIntents(Fleet fleet, String runId, long endPosition) {
+  void abandonIntents(Fleet fleet, String runId, long endPosition, boolean interrupted) {
     Iterator<RecordedEffect> intents =
         rows.scan(fleet, HistoryKeys.intents(runId))
             .filter(effect -> effect.getBegunPosition() <= endPosition)
@@ -382,7 +383,7 @@ final class EffectStore {
             .add(fleet, StoredJob.Kind.KIND_ABANDON_INTENTS, runId, Long.toString(endPosition));
         return;
       }
-      abandon(fleet, intents.next());
+      abandon(fleet, intents.next(), List.of(), interrupted);
     }
   }
 
@@ -395,10 +396,11 @@ final class EffectStore {
 
   /** If it is an intent, nobody will tell its result: all that it reserved counts as spent. */
   RecordedEffect abandon(Fleet fleet, RecordedEffect effect) {
-    return abandon(fleet, effect, List.of());
+    return abandon(fleet, effect, List.of(), false);
   }
 
-  private RecordedEffect abandon(Fleet fleet, RecordedEffect effect, List<Charge> spent) {
+  private RecordedEffect abandon(
+      Fleet fleet, RecordedEffect effect, List<Charge> spent, boolean interrupted) {
     if (!isBegun(effect)) {
       return effect;
     }
@@ -408,6 +410,10 @@ final class EffectStore {
     return rows.put(
         fleet,
         charged(unknown(effect), spent)
+            .setInterruptedPosition(
+                interrupted && replica.progress().hasSafeguards()
+                    ? replica.progress().position()
+                    : effect.getInterruptedPosition())
             .clearCapped()
             .addAllCapped(reserved.spentOfCaps(spent))
             .build());

@@ -239,7 +239,7 @@ public final class RunStore implements TaskFollower {
             .find(fleet, task.getId())
             .filter(StoredSuspension::getCached)
             .isEmpty()) {
-      attemptEnded(fleet, task.getRunId());
+      attemptEnded(fleet, task.getRunId(), task.getWaitsFor());
     }
   }
 
@@ -261,22 +261,22 @@ public final class RunStore implements TaskFollower {
     Task task = tasks.read(fleet, taskId);
     String runId = task.getRunId();
     long end = TaskPhase.isGranted(task) ? task.getFence() : replica.progress().position();
-    replica.afterwards(() -> effects.abandonIntents(fleet, runId, end));
+    replica.afterwards(() -> effects.abandonIntents(fleet, runId, end, false));
   }
 
   /** Abandons a message's intents: it may be dead, or wait for an agent that never comes back. */
   public void deliveryEnded(Fleet fleet, InboxMessage message) {
     if (replica.progress().featureLevel() >= FeatureLevel.APART) {
-      attemptEnded(fleet, message.getRunId());
+      attemptEnded(fleet, message.getRunId(), message.getWaitsFor());
     }
   }
 
-  private void attemptEnded(Fleet fleet, String runId) {
+  private void attemptEnded(Fleet fleet, String runId, String waitsFor) {
     afterwards(
         fleet,
         runId,
         run -> {
-          effects.abandonIntents(fleet, runId);
+          effects.abandonIntents(fleet, runId, replica.progress().position(), waitsFor.isEmpty());
           wakeups.attemptEnded(fleet, run);
         });
   }

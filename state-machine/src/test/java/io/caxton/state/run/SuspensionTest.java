@@ -17,6 +17,8 @@ import io.caxton.v1.RunOutcomes;
 import io.caxton.v1.RunResult;
 import io.caxton.v1.Suspend;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SuspensionTest extends RunFixture {
   private static Suspend.Builder cached() {
@@ -115,6 +117,20 @@ class SuspensionTest extends RunFixture {
     assertThat(reserved()).isZero();
     assertThat(entry("pay").getState()).isEqualTo(EffectState.EFFECT_STATE_UNKNOWN);
     assertThat(resumes()).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true,false", "false,false", "true,true"})
+  void shouldMarkOnlyATryThatHadAGrantAsInterrupted(boolean cached, boolean woken) {
+    suspendInsideEffect(Suspend.newBuilder().setCached(cached));
+    if (woken) {
+      signal("", "hello");
+      assertThat(resume().getOutcomes().hasGrant()).isTrue();
+    }
+    endAgent();
+    assertThat(entry("pay").getState()).isEqualTo(EffectState.EFFECT_STATE_UNKNOWN);
+    assertThat(entry("pay").getInterruptedPosition() > entry("pay/reply").getEndedPosition())
+        .isEqualTo(woken);
   }
 
   @Test

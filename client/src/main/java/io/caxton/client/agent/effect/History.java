@@ -16,8 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** The entries of a run that one invocation of its handler knows. */
 final class History {
@@ -110,9 +108,6 @@ final class History {
       if (entry.getOrigin().getSite() != 0) {
         lastThreadOutcome = Math.max(lastThreadOutcome, entry.getOutcome());
       }
-      if (entry.getKind() == EntryKind.ENTRY_KIND_EFFECT && !isSettled(entry)) {
-        inDoubt.add(key);
-      }
       if (isPassedMarker(entry)) {
         changedAt = Math.max(changedAt, entry.getOrigin().getInsertedAt());
       }
@@ -133,12 +128,7 @@ final class History {
     run.getEntriesList().stream()
         .filter(entry -> entry.getOrigin().getRepaired() && mayHavePaid(entry))
         .forEach(withoutTurn::add);
-    if (!inDoubt.isEmpty()) {
-      run.getEntriesList().stream()
-          .filter(entry -> entry.getKind() != EntryKind.ENTRY_KIND_VALUE)
-          .filter(entry -> !entry.getKey().contains(Keys.RETRY))
-          .forEach(entry -> outerKeys(entry.getKey(), 0).forEach(inDoubt::remove));
-    }
+    inDoubt.addAll(LostTries.inDoubt(run.getEntriesList()));
   }
 
   /** If a resume has cleared its turn, a new marker must not lead around it. */
@@ -241,13 +231,7 @@ final class History {
   }
 
   boolean mayRepeatOldCall(String prefix) {
-    return outerKeys(prefix, 0).anyMatch(inDoubt::contains);
-  }
-
-  private static Stream<String> outerKeys(String key, int from) {
-    return IntStream.range(from, key.length())
-        .filter(i -> key.charAt(i) == '/')
-        .mapToObj(i -> key.substring(0, i));
+    return Keys.outer(prefix, 0).anyMatch(inDoubt::contains);
   }
 
   /** Whether the entries without a turn show that an earlier pass got further. */
@@ -262,7 +246,7 @@ final class History {
 
   /** A replay skips whatever was recorded inside a step, an effect or a group. */
   private boolean isNested(RecordedEffect entry, String prefix) {
-    return outerKeys(entry.getKey(), prefix.length())
+    return Keys.outer(entry.getKey(), prefix.length())
         .filter(reached::contains)
         .anyMatch(
             outer ->

@@ -6,6 +6,8 @@ import io.caxton.v1.EntryKind;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The keys under which operations are recorded. */
 public final class Keys {
@@ -38,6 +40,13 @@ public final class Keys {
   /** Whether this is the key of the question that holds an effect with an unknown outcome. */
   public static boolean isHold(String key) {
     return HOLD.matcher(key).find();
+  }
+
+  /** The keys of at least {@code from} characters inside which this one can be nested. */
+  static Stream<String> outer(String key, int from) {
+    return IntStream.range(from, key.length())
+        .filter(i -> key.charAt(i) == '/')
+        .mapToObj(i -> key.substring(0, i));
   }
 
   static String name(EntryKind kind) {
