@@ -8,6 +8,8 @@ import pytest
 from test_repair import Provider, failed
 
 from caxton import EffectFailed, FinalFailure, Run, RunFailed, StepFailed
+from caxton._engine.lost_tries import in_doubt
+from caxton._protocol import pb
 
 
 def decline():
@@ -21,13 +23,15 @@ async def prepare(run, kind, key):
         await run.effect(key, lambda call: 1)
     elif kind == "sleep":
         await run.sleep(key, 0.05)
+    elif kind == "started":
+        await run.start_sleep(key, 3600)
     elif kind == "failure":
         with contextlib.suppress(StepFailed):
             await run.step(key, decline)
 
 
 async def test_a_marker_in_an_effect_keeps_a_call_of_old_code_on_its_path(app):
-    kinds, banks = ["nothing", "step", "effect", "sleep", "failure"], {}
+    kinds, banks = ["nothing", "step", "effect", "sleep", "started", "failure"], {}
 
     @app.task(backoff=0)
     async def buy(run: Run, before: list[str]):
@@ -89,6 +93,35 @@ async def test_a_marker_is_new_if_the_earlier_try_cannot_have_reached_it(app, st
     async with app.worker():
         assert await handle.result(30) == 1
     assert len(tries) == 2
+
+
+@pytest.mark.parametrize(
+    ("interrupted", "key", "kind", "state", "begun", "ended", "doubted"),
+    [
+        (0, "pay/a", "SIGNAL", "DONE", 2, 9, False),
+        (0, "pay/a", "EFFECT", "UNKNOWN", 2, 0, False),
+        (0, "pay/a", "EFFECT", "DONE", 2, 3, True),
+        (0, "pay/a", "STEP", "DONE", 2, 2, True),
+        (0, "pay/a", "CLEANUP", "WAITING", 2, 0, True),
+        (0, "pay/a/caxton-retry-1", "SLEEP", "WAITING", 2, 0, True),
+        (0, "payment/a", "SIGNAL", "WAITING", 2, 0, True),
+        (5, "pay/a/b", "QUESTION", "WAITING", 2, 0, False),
+        (5, "pay/a", "QUESTION", "DONE", 2, 9, False),
+        (5, "pay/a", "QUESTION", "DONE", 2, 4, True),
+        (5, "pay/a", "QUESTION", "WAITING", 7, 0, True),
+        (5, "pay/a", "EFFECT", "UNKNOWN", 2, 0, False),
+        (5, "pay/a", "CHILD", "WAITING", 2, 0, True),
+    ],
+)
+def test_only_an_operation_that_held_up_the_try_ends_its_doubt(
+    interrupted, key, kind, state, begun, ended, doubted
+):
+    outer = pb.RecordedEffect(
+        key="pay", state="EFFECT_STATE_UNKNOWN", interrupted_position=interrupted
+    )
+    inner = pb.RecordedEffect(key=key, kind=f"ENTRY_KIND_{kind}", state=f"EFFECT_STATE_{state}")
+    inner.begun_position, inner.ended_position = begun, ended
+    assert ("pay" in in_doubt([outer, inner])) == doubted
 
 
 async def test_a_marker_in_a_held_effect_does_not_take_its_question_for_old_code(app):

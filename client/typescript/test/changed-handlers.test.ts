@@ -10,6 +10,7 @@ const PREPARATIONS: Record<string, Preparation> = {
   step: (run, key) => run.step(key, () => 1),
   effect: (run, key) => run.effect(key, () => 1),
   sleep: (run, key) => run.sleep(key, "50ms"),
+  started: async (run, key) => void (await run.startSleep(key, "1h")),
   failure: (run, key) => run.step(key, () => Promise.reject(new FinalFailure("no"))).catch(() => 0),
 };
 

@@ -2,24 +2,25 @@
 import { pb } from "../protocol/index.js";
 import { outerKeys, RETRY } from "./keys.js";
 
-/** Leaves out each effect whose try is known to have stopped at an operation inside it. */
+const { EFFECT, VALUE, QUESTION, CLEANUP } = pb.EntryKind;
+
+/** Leaves out each effect whose try has stopped at an operation inside it. */
 export function inDoubt(entries: pb.RecordedEffect[]): Set<string> {
-  const lost = new Map<string, number>();
-  for (const { key, state, interruptedPosition } of entries)
-    if (state === pb.EffectState.BEGUN || state === pb.EffectState.UNKNOWN)
-      lost.set(key, interruptedPosition);
+  const lost = new Map(entries.filter(isLost).map((each) => [each.key, each.interruptedPosition]));
   for (const entry of lost.size ? entries : [])
-    if (entry.kind !== pb.EntryKind.VALUE)
-      for (const outer of outerKeys(entry.key.split(RETRY)[0] ?? "")) {
-        const position = lost.get(outer);
-        if (!position || wasOpen(entry, position)) lost.delete(outer);
-      }
+    for (const outer of entry.key.includes(RETRY) ? [] : outerKeys(entry.key))
+      if (hasStoppedAt(entry, lost.get(outer))) lost.delete(outer);
   return new Set(lost.keys());
 }
 
-function wasOpen(entry: pb.RecordedEffect, position: number): boolean {
-  // A resume clears the count of a call that it retries.
-  const retried = entry.failure && !entry.failures && entry.kind < pb.EntryKind.VALUE;
-  const hasEnded = entry.endedPosition > 0 && entry.endedPosition <= position && !retried;
-  return entry.begunPosition <= position && !hasEnded;
+function isLost({ state }: pb.RecordedEffect): boolean {
+  return state === pb.EffectState.BEGUN || state === pb.EffectState.UNKNOWN;
+}
+
+function hasStoppedAt(entry: pb.RecordedEffect, interrupted = 0): boolean {
+  const { kind, begunPosition, endedPosition } = entry;
+  if (!interrupted) return (kind > VALUE && kind !== CLEANUP) || isLost(entry);
+  // Code often starts the other kinds without waiting for them.
+  const blocks = kind === EFFECT || kind === QUESTION;
+  return blocks && begunPosition <= interrupted && (!endedPosition || endedPosition > interrupted);
 }

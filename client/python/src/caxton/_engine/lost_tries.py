@@ -9,18 +9,20 @@ _UNSETTLED = pb.EFFECT_STATE_BEGUN, pb.EFFECT_STATE_UNKNOWN
 
 
 def in_doubt(entries: Sequence[Message]) -> set[str]:
-    """Leaves out each effect whose try is known to have stopped at an operation inside it."""
-    lost = {entry.key: entry.interrupted_position for entry in entries if entry.state in _UNSETTLED}
+    """Leaves out each effect whose try has stopped at an operation inside it."""
+    lost = {each.key: each.interrupted_position for each in entries if each.state in _UNSETTLED}
     for entry in entries if lost else ():
-        if entry.kind != pb.ENTRY_KIND_VALUE:
-            for outer in paths(entry.key.partition(RETRY)[0].rpartition("/")[0]):
-                if outer in lost and (not lost[outer] or _was_open(entry, lost[outer])):
-                    del lost[outer]
+        for outer in paths(entry.key.rpartition("/")[0]):
+            if outer in lost and RETRY not in entry.key and _has_stopped_at(entry, lost[outer]):
+                del lost[outer]
     return set(lost)
 
 
-def _was_open(entry: Message, position: int) -> bool:
-    # A resume clears the count of a call that it retries.
-    retried = entry.failure and not entry.failures and entry.kind < pb.ENTRY_KIND_VALUE
-    has_ended = 0 < entry.ended_position <= position and not retried
-    return bool(entry.begun_position <= position and not has_ended)
+def _has_stopped_at(entry: Message, interrupted: int) -> bool:
+    if not interrupted:
+        is_wait = entry.kind > pb.ENTRY_KIND_VALUE and entry.kind != pb.ENTRY_KIND_CLEANUP
+        return bool(is_wait or entry.state in _UNSETTLED)
+    # Code often starts the other kinds without waiting for them.
+    blocks = entry.kind in (pb.ENTRY_KIND_EFFECT, pb.ENTRY_KIND_QUESTION)
+    has_ended = 0 < entry.ended_position <= interrupted
+    return bool(blocks and entry.begun_position <= interrupted and not has_ended)

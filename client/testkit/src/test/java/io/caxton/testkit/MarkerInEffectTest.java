@@ -21,12 +21,13 @@ class MarkerInEffectTest extends WorkflowTestBase {
       case "step" -> run.step(key, () -> {});
       case "effect" -> run.effect(key, String.class, call -> "done");
       case "sleep" -> run.sleep(key, Duration.ofMillis(50));
+      case "started" -> run.startSleep(key, Duration.ofHours(1));
       default -> {}
     }
   }
 
   @ParameterizedTest
-  @CsvSource({"none,step", "step,none", "effect,none", "sleep,none", "step,sleep"})
+  @CsvSource({"none,step", "step,none", "effect,none", "sleep,none", "started,none", "step,sleep"})
   void shouldKeepACallOfOldCodeOnItsPath(String old, String added) throws Exception {
     RunHandle<String> handle =
         start(

@@ -11,31 +11,35 @@ import java.util.Set;
 final class LostTries {
   private LostTries() {}
 
-  /** Leaves out each effect whose try is known to have stopped at an operation inside it. */
+  /** Leaves out each effect whose try has stopped at an operation inside it. */
   static Set<String> inDoubt(List<RecordedEffect> entries) {
     Map<String, Long> lost = new HashMap<>();
+    entries.stream()
+        .filter(LostTries::isLost)
+        .forEach(entry -> lost.put(entry.getKey(), entry.getInterruptedPosition()));
     for (RecordedEffect entry : entries) {
-      if (entry.getKind() == EntryKind.ENTRY_KIND_EFFECT && !History.isSettled(entry)) {
-        lost.put(entry.getKey(), entry.getInterruptedPosition());
-      }
-    }
-    for (RecordedEffect entry : entries) {
-      if (!lost.isEmpty() && entry.getKind() != EntryKind.ENTRY_KIND_VALUE) {
-        Keys.outer(entry.getKey().split(Keys.RETRY, -1)[0], 0)
-            .filter(outer -> lost.getOrDefault(outer, 0L) == 0 || wasOpen(entry, lost.get(outer)))
+      if (!lost.isEmpty() && !entry.getKey().contains(Keys.RETRY)) {
+        Keys.outer(entry.getKey(), 0)
+            .filter(outer -> hasStoppedAt(entry, lost.getOrDefault(outer, 0L)))
             .forEach(lost::remove);
       }
     }
     return lost.keySet();
   }
 
-  private static boolean wasOpen(RecordedEffect entry, long position) {
-    // A resume clears the count of a call that it retries.
-    boolean retried =
-        !entry.getFailure().isEmpty()
-            && entry.getFailures() == 0
-            && entry.getKindValue() < EntryKind.ENTRY_KIND_VALUE_VALUE;
+  private static boolean isLost(RecordedEffect entry) {
+    return entry.getKind() == EntryKind.ENTRY_KIND_EFFECT && !History.isSettled(entry);
+  }
+
+  private static boolean hasStoppedAt(RecordedEffect entry, long interrupted) {
     long end = entry.getEndedPosition();
-    return entry.getBegunPosition() <= position && (end == 0 || end > position || retried);
+    boolean wasOpen = entry.getBegunPosition() <= interrupted && (end == 0 || end > interrupted);
+    return switch (entry.getKind()) {
+      case ENTRY_KIND_STEP, ENTRY_KIND_VALUE, ENTRY_KIND_CLEANUP -> false;
+      case ENTRY_KIND_EFFECT -> interrupted == 0 ? isLost(entry) : wasOpen;
+      case ENTRY_KIND_QUESTION -> interrupted == 0 || wasOpen;
+      // Code often starts the other kinds without waiting for them.
+      default -> interrupted == 0;
+    };
   }
 }
