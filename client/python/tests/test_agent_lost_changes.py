@@ -20,7 +20,7 @@ from replays import replay
 from test_agent_restarts import adapter as adapter
 from test_pydantic_ai import durable, scripted
 
-from caxton import RunFailed, pydantic_ai, unrecorded
+from caxton import KeyedAgent, RunFailed, pydantic_ai, unrecorded
 from caxton._agent_context import lifetime
 
 pytestmark = pytest.mark.long
@@ -95,6 +95,26 @@ def test_a_lost_change_fails_the_replay_and_a_resume_repeats_nothing(app, adapte
         handle.resume_sync()
         handle.result_sync(20)
     assert sorted(paid) == [1, 2]
+
+
+def test_parallel_tools_may_read_a_keyed_state_but_not_change_it(app, adapter):
+    @KeyedAgent(app, "user", {"turns": 0}).method
+    async def chat(run, state, writes: bool) -> int:
+        async def note(n: int):
+            await asyncio.sleep(0.01)
+            if writes:
+                state.value["turns"] += 10
+            return state.value["turns"]
+
+        await adapter.fan_out(note, [1, 2])
+        replay(run)
+        state.value["turns"] += 1
+        return state.value["turns"]
+
+    with app.worker():
+        assert chat.call_sync("ann", False) == 1
+        with pytest.raises(RunFailed, match="state"):
+            chat.call_sync("ann", True)
 
 
 def test_lasting_data_lazy_clients_and_the_handlers_own_changes_pass(app, adapter):

@@ -1,6 +1,6 @@
 // Reads all of the state that an object leads to, including the parts that cannot be restored.
 import { createHash } from "node:crypto";
-import { inspect, types } from "node:util";
+import { types } from "node:util";
 import type { UIMessageStreamWriter } from "ai";
 import { attempt } from "../failure/responses.js";
 import { isContainer } from "../json.js";
@@ -81,12 +81,17 @@ function summaryOf(object: object): unknown {
   if (isUiWriter(object) || /^(Promise|RegExp|AbortController|AbortSignal)$/.test(tag)) return tag;
   if (object instanceof URL) return object.href;
   if (/^(URLSearchParams|Headers|FormData)$/.test(tag)) return JSON.stringify([...(object as [])]);
-  if (/^Weak(Map|Set)$/.test(tag))
-    return inspect(object, { showHidden: true, depth: 8, maxArrayLength: null, sorted: true });
   const view = types.isAnyArrayBuffer(object) ? new Uint8Array(object) : object;
   return types.isArrayBufferView(view)
     ? createHash("sha256").update(view).digest("hex")
     : undefined;
+}
+
+/** The entries share their names, because their order differs between passes. */
+function weakParts(object: object): Part[] {
+  if (!types.isWeakMap(object) && !types.isWeakSet(object)) return [];
+  const entries = internals(object, /^\[\[Entries/)[0]![1] as object[];
+  return Array.from(entries).flatMap((entry) => Object.entries(entry));
 }
 
 /** Calls no getters. With `restored`, it omits the fields that a patch covers. */
@@ -108,7 +113,7 @@ function readParts(object: object, restored: boolean): Part[] {
       return values.map((value): Part => [key, value]);
     });
   const items = restored ? [] : [...(fields ?? [])];
-  return [...items, ...own, ...privateParts(object)];
+  return [...items, ...own, ...weakParts(object), ...privateParts(object)];
 }
 
 export function fingerprints(

@@ -5,12 +5,17 @@ import { Socket } from "node:net";
 import { ToolLoopAgent } from "ai";
 import { App } from "../app.js";
 import { Client } from "../client.js";
-import { Scope } from "../engine/scope.js";
+import { Invocation } from "../engine/invocation.js";
+import { Operation, Scope } from "../engine/scope.js";
 import { attempt } from "../failure/responses.js";
 import { Handle } from "../handle.js";
+import { State } from "../keyed/state.js";
+import { Started } from "../run/pending.js";
 import { Run } from "../run/run.js";
+import { Worker } from "../worker.js";
 
-const TYPES = [Run, App, Client, Handle, ToolLoopAgent, Agent, Socket, Scope, AsyncResource];
+const OWN = [Run, App, Client, Handle, Worker, State, Started, Invocation, Scope, Operation];
+const TYPES = [...OWN, ToolLoopAgent, Agent, Socket, AsyncResource];
 /** The members that identify the objects of libraries which this package cannot import. */
 const SHAPES = Object.values({
   model: ["specificationVersion"],

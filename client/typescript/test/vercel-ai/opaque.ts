@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
 import { EventEmitter } from "node:events";
 import * as ai from "ai";
+import { App, KeyedAgent } from "caxton-sdk";
 import { unrecorded } from "caxton-sdk/vercel-ai";
+import { callers } from "../callers.js";
 import { action, loop, scripted } from "../scripted-ai.js";
 import { cases, replay } from "../serving.js";
 import { generate, io } from "./fixtures.js";
@@ -38,6 +40,32 @@ const subject =
   };
 
 cases(0, {
+  async "parallel tools may read a keyed agent's state, but not change it"({ server }) {
+    const app = new App();
+    const user = new KeyedAgent(app, "user", { turns: 0 });
+    const chat = user.method("chat", { backoff: 0 }, async (run, state, writes: boolean) => {
+      await callers.run(run, use, () => (writes ? state.value.turns++ : state.value.turns));
+      replay(run);
+      return ++state.value.turns;
+    });
+    await server.serve(app, { cachedRuns: 0 });
+    assert.equal(await chat.call("ann", false), 1);
+    await assert.rejects(chat.call("ann", true), /state cannot be changed inside a step/);
+  },
+
+  async "a tool may capture a pending result, and a weak map of a dense graph"({ call }) {
+    const result = await call(async (run) => {
+      const pending = await run.startSleep("later", 1);
+      const nodes = Array.from({ length: 30 }, () => ({ peers: [] as object[] }));
+      for (const node of nodes) node.peers = nodes.map((peer) => peer);
+      const links = new WeakMap(nodes.map((node) => [node, node.peers]));
+      await use(async () => (await io(), [pending.key, links.has(nodes[0]!)]));
+      replay(run);
+      return 1;
+    });
+    assert.equal(result, 1);
+  },
+
   async "long: a replay fails only if a tool has changed hidden state"({ call }) {
     for (const ask of [
       subject(
@@ -59,6 +87,16 @@ cases(0, {
         () => ({ bytes: new Float32Array(1) }),
         (it) => it.bytes[0],
         (it) => it.bytes.fill(1),
+      ),
+      subject(
+        () => ({ seen: new WeakSet() }),
+        (it) => it.seen.has(it),
+        (it) => it.seen.add(it),
+      ),
+      subject(
+        () => ({ notes: new WeakMap([[Counter, { count: 0 }]]) }),
+        (it) => it.notes.get(Counter),
+        (it) => it.notes.get(Counter)!.count++,
       ),
       (writes: boolean) => new Bot(new Counter()).ask(writes ? "add" : "read"),
     ]) {
