@@ -68,6 +68,8 @@ final class HistoryComparison {
   /** Concurrent steps that may have no entry because they lost a race or were still running. */
   private final Set<String> unfinished = new HashSet<>();
 
+  private final Map<String, RecordedEffect> passedMarkers = new HashMap<>();
+
   // The outcome of the latest call of the handler.
   private ReplayLog log;
   private LiveRun latestRun;
@@ -117,14 +119,18 @@ final class HistoryComparison {
   /** Starts again when the engine asks for it, as a worker does, but without the backoff. */
   private void replay() {
     Object identity = new Object();
+    int markers;
     do {
+      markers = passedMarkers.size();
       callHandler(identity);
+      passedMarkers.putAll(log.passedMarkers);
     } while (failure.filter(RetryAfter.class::isInstance).isPresent()
-        && latestRun.isReplayRequested());
+        && (latestRun.isReplayRequested() || passedMarkers.size() > markers));
   }
 
   private void callHandler(Object identity) {
     List<RecordedEffect> entries = new ArrayList<>(recorded);
+    entries.addAll(passedMarkers.values());
     added.forEach(
         (key, placeholder) ->
             entries.add(
@@ -271,6 +277,8 @@ final class HistoryComparison {
     return recorded.stream()
         .filter(entry -> !entry.getKey().startsWith(Keys.TIMER))
         .filter(entry -> !entry.getKey().startsWith(Keys.LOSER))
+        // The engine's own records, such as a passed marker, have no place in the order.
+        .filter(entry -> entry.getOrigin().getScopeLength() < entry.getKey().length())
         // A replay skips a call together with its threads.
         .filter(entry -> entry.getOrigin().getOwner() == 0)
         .filter(entry -> !reached.containsKey(entry.getKey()) && !isNested(entry, ends))

@@ -62,6 +62,9 @@ final class ReplayLog implements RunLog {
   final List<Difference> differences = new ArrayList<>();
   final Map<String, RunItem> writes = new HashMap<>();
 
+  /** The new version markers that the engine has found among concurrent branches. */
+  final Map<String, RecordedEffect> passedMarkers = new HashMap<>();
+
   /** The steps and effects that would have run on their own threads. */
   final Set<String> concurrent = new HashSet<>();
 
@@ -136,6 +139,17 @@ final class ReplayLog implements RunLog {
 
   @Override
   public synchronized RunResult record(RunItem item) {
+    if (isVersionMarker(item) && item.getOrigin().getScopeLength() == item.getKey().length()) {
+      passedMarkers.put(
+          item.getKey(),
+          RecordedEffect.newBuilder()
+              .setKey(item.getKey())
+              .setKind(EntryKind.ENTRY_KIND_VALUE)
+              .setState(EffectState.EFFECT_STATE_DONE)
+              .setResult(item.getStep().getResult())
+              .setOrigin(item.getOrigin())
+              .build());
+    }
     if (item.hasPart() || item.hasSpending() || isVersionMarker(item)) {
       return result(RecordedEffect.newBuilder().setState(EffectState.EFFECT_STATE_DONE).build());
     }

@@ -153,6 +153,34 @@ class RunReplayTest {
     }
   }
 
+  private static WorkflowHandler<String, String> withBatch(boolean marked) {
+    return (run, input) -> {
+      try (ExecutorService pool = Executors.newFixedThreadPool(2)) {
+        for (String key : List.of("pay-1", "pay-2")) {
+          pool.execute(() -> run.effect(key, String.class, call -> "paid"));
+        }
+      }
+      String key = marked && run.version("sms-added", 1) == 1 ? "sms" : "mail";
+      run.approve(key, "Send?", 1);
+      return key;
+    };
+  }
+
+  @Test
+  void shouldAcceptAMarkerThatAConcurrentRunHasPassed() throws Exception {
+    Workflow<String, String> batch = Workflow.of("batch", String.class, String.class);
+    RunHandle<String> handle = batch.submit(client, "");
+    try (Worker worker = Worker.builder(client).handle(batch, withBatch(false)).start()) {
+      handle.awaitQuestion("mail", Duration.ofSeconds(30));
+    }
+    assertThat(summary(export(handle.id()).against(batch, withBatch(true)))).isEmpty();
+    handle.answer("mail", "yes", "support");
+    try (Worker worker = Worker.builder(client).handle(batch, withBatch(true)).start()) {
+      assertThat(handle.result(Duration.ofSeconds(30))).isEqualTo("mail");
+    }
+    assertThat(summary(export(handle.id()).against(batch, withBatch(true)))).isEmpty();
+  }
+
   private static String summary(ReplayReport report) {
     return report.differences().stream()
         .map(one -> (one.kind() + " " + one.key()).strip())
