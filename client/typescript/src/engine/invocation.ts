@@ -285,7 +285,7 @@ export class Invocation {
     else if (scope.queue.begun.has(key))
       problem = "is used twice in one run. In a loop, use run.scope(i) or add a number";
     else if (recorded !== kind)
-      problem = `was recorded as ${kindName(recorded)}, but the handler now uses it as ${kindName(kind)}. Give the changed operation a new key`;
+      problem = `was recorded as ${kindName(recorded)}, but the handler now uses it as ${kindName(kind)}. Give the newer operation another key`;
     if (problem) throw this.fail(new FinalFailure(`key '${key}' ${problem}`));
     if (scope.queue.overtaken?.has(key)) this.divergence.arrivedLate(scope, key);
     const timers = this.scheduler.timersOf(scope);

@@ -363,7 +363,7 @@ class Invocation:
             elif recorded and recorded.kind != kind:
                 problem = (
                     f"was recorded as {kind_name(recorded.kind)}, but the handler now uses it as "
-                    f"{kind_name(kind)}. Give the changed operation a new key"
+                    f"{kind_name(kind)}. Give the newer operation another key"
                 )
             else:
                 if recorded:

@@ -324,7 +324,7 @@ final class Invocation {
       if (recorded != kind) {
         throw fail(
             new FinalFailure(
-                "key '%s' was recorded as %s, but the handler now uses it as %s. Give the changed operation a new key"
+                "key '%s' was recorded as %s, but the handler now uses it as %s. Give the newer operation another key"
                     .formatted(key, Keys.name(recorded), Keys.name(kind))),
             scope);
       }
