@@ -4,8 +4,10 @@ import { types } from "node:util";
 import type { UIMessageStreamWriter } from "ai";
 import { attempt } from "../failure/responses.js";
 import { isContainer } from "../json.js";
+import { Started } from "../run/pending.js";
 import { internals, scopesOf } from "./inspector.js";
 import { fieldsOf, isFlat, type Snapshot } from "./snapshots.js";
+import { isWeak, weakDigest } from "./weak-collections.js";
 
 type Part = [name: unknown, value: unknown];
 
@@ -81,17 +83,11 @@ function summaryOf(object: object): unknown {
   if (isUiWriter(object) || /^(Promise|RegExp|AbortController|AbortSignal)$/.test(tag)) return tag;
   if (object instanceof URL) return object.href;
   if (/^(URLSearchParams|Headers|FormData)$/.test(tag)) return JSON.stringify([...(object as [])]);
+  if (isWeak(object)) return weakDigest(object);
   const view = types.isAnyArrayBuffer(object) ? new Uint8Array(object) : object;
   return types.isArrayBufferView(view)
     ? createHash("sha256").update(view).digest("hex")
     : undefined;
-}
-
-/** The entries share their names, because their order differs between passes. */
-function weakParts(object: object): Part[] {
-  if (!types.isWeakMap(object) && !types.isWeakSet(object)) return [];
-  const entries = internals(object, /^\[\[Entries/)[0]![1] as object[];
-  return Array.from(entries).flatMap((entry) => Object.entries(entry));
 }
 
 /** Calls no getters. With `restored`, it omits the fields that a patch covers. */
@@ -113,7 +109,7 @@ function readParts(object: object, restored: boolean): Part[] {
       return values.map((value): Part => [key, value]);
     });
   const items = restored ? [] : [...(fields ?? [])];
-  return [...items, ...own, ...weakParts(object), ...privateParts(object)];
+  return [...items, ...own, ...privateParts(object)];
 }
 
 export function fingerprints(
@@ -122,7 +118,8 @@ export function fingerprints(
   restored?: Snapshot,
 ): Map<object, Fingerprint> {
   const found = new Map<object, Fingerprint>();
-  const visit = (value: unknown, path: string) => {
+  const visit = (held: unknown, path: string) => {
+    const value = held instanceof Started ? held.operation.value : held;
     if (
       (typeof value === "object" || isResolver(value)) &&
       value &&

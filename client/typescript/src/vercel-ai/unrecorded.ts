@@ -10,11 +10,10 @@ import { Operation, Scope } from "../engine/scope.js";
 import { attempt } from "../failure/responses.js";
 import { Handle } from "../handle.js";
 import { State } from "../keyed/state.js";
-import { Started } from "../run/pending.js";
 import { Run } from "../run/run.js";
 import { Worker } from "../worker.js";
 
-const OWN = [Run, App, Client, Handle, Worker, State, Started, Invocation, Scope, Operation];
+const OWN = [Run, App, Client, Handle, Worker, State, Invocation, Scope, Operation];
 const TYPES = [...OWN, ToolLoopAgent, Agent, Socket, AsyncResource];
 /** The members that identify the objects of libraries which this package cannot import. */
 const SHAPES = Object.values({

@@ -66,6 +66,16 @@ cases(0, {
     assert.equal(result, 1);
   },
 
+  async "long: a replay does not lose a change to a pending result"({ call }) {
+    const changed = call(async (run) => {
+      const pending = await run.startStep("list", () => [1]);
+      await pending.result();
+      await use(async () => (await pending.result()).push(2));
+      replay(run);
+    });
+    await assert.rejects(changed, /change to 'pending'/);
+  },
+
   async "long: a replay fails only if a tool has changed hidden state"({ call }) {
     for (const ask of [
       subject(
@@ -94,9 +104,14 @@ cases(0, {
         (it) => it.seen.add(it),
       ),
       subject(
-        () => ({ notes: new WeakMap([[Counter, { count: 0 }]]) }),
+        () => ({ notes: new WeakMap([[Counter, { inner: { counts: [0] } }]]) }),
         (it) => it.notes.get(Counter),
-        (it) => it.notes.get(Counter)!.count++,
+        (it) => it.notes.get(Counter)!.inner.counts.push(1),
+      ),
+      subject(
+        () => new WeakMap([[Counter, new AbortController()]]),
+        (it) => it.get(Counter),
+        (it) => it.get(Counter)!.abort(),
       ),
       (writes: boolean) => new Bot(new Counter()).ask(writes ? "add" : "read"),
     ]) {
