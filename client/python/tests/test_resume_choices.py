@@ -212,6 +212,39 @@ def test_a_payout_is_not_applied_to_a_changed_state(app, closure):
             handle.result_sync(30)
 
 
+@pytest.mark.parametrize("asks", [False, True])
+@pytest.mark.parametrize("nested", [False, True])
+def test_a_resumed_child_is_not_applied_to_a_changed_state(app, asks, nested):
+    provider, wallet = Provider("pay"), KeyedAgent(app, "wallet", 3)
+
+    @app.task
+    async def transfer(run: Run, cents: int):
+        await provider(run, "pay")
+
+    @wallet.method
+    async def deposit(run: Run, state):
+        state.value += 1
+
+    @wallet.method
+    async def pay_out(run: Run, state):
+        async def tool(call=None):
+            if not asks or await run.approve("ok", "Pay?", permits=state.value):
+                await run.call("transfer", transfer, state.value)
+
+        await (run.effect("tool", tool) if nested else tool())
+
+    with app.worker():
+        handle = pay_out.for_key("a").submit_sync()
+        if asks:
+            handle.answer_sync(handle.question_sync(timeout=30), True)
+        failed(handle)
+        deposit.for_key("a").call_sync()
+        provider.down.clear()
+        handle.resume_sync()
+        with pytest.raises(RunFailed, match=r"transfer'.* changed the agent's state"):
+            handle.result_sync(30)
+
+
 def test_a_slow_branch_keeps_its_place_after_a_resume(app):
     provider = Provider("pay")
 

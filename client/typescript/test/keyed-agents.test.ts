@@ -74,3 +74,35 @@ test("a keyed state never loses data silently", async (t) => {
   await app.client.documents.put("agents/typed/newer", { at: new Date(5), plan: "pro" });
   await assert.rejects(visit.call("newer"), /\$\.plan/);
 });
+
+test("a resumed child is not applied to a changed state", async (t) => {
+  const server = await testServer(t);
+  const bank = new App();
+  let isDown = true;
+  const transfer = bank.task("transfer", (run, cents: number) =>
+    run.effect("pay", () => (isDown ? Promise.reject(new FinalFailure("down")) : cents)),
+  );
+  const debts = new KeyedAgent(bank, "debts", 3);
+  const add = debts.method("add", (_, state) => ++state.value);
+  const settle = debts.method("settle", async (run, state, how: string) => {
+    const tool = async () => {
+      if (!how.includes("asks") || (await run.approve("ok", "Pay?", { permits: state.value })))
+        await run.call("transfer", transfer, state.value);
+    };
+    await (how.includes("nested") ? run.effect("tool", tool) : tool());
+  });
+  await server.serve(bank);
+  for (const how of ["plain", "asks", "nested", "nested asks"]) {
+    isDown = true;
+    const handle = await settle.submit(how, how);
+    if (how.includes("asks")) await handle.answer(await handle.question(), true);
+    await assert.rejects(handle.result(), /down/);
+    await add.call(how);
+    isDown = false;
+    await handle.resume();
+    await assert.rejects(
+      handle.result({ timeout: "30s" }),
+      /transfer'.* changed the agent's state/,
+    );
+  }
+});

@@ -268,6 +268,10 @@ export class Invocation {
     return scope.exit();
   }
 
+  get arguments(): ArgumentGuard {
+    return (this.#arguments ??= new ArgumentGuard(this.history));
+  }
+
   begin(prefix: string, given: string, kind: pb.EntryKind, item?: Item): Operation {
     const scope = this.scope();
     const key = scope.prefix + escape(prefix + given);
@@ -291,11 +295,9 @@ export class Invocation {
     const timers = this.scheduler.timersOf(scope);
     timers.before("begun", key);
     const operation = new Operation(scope, key, kind);
-    if (item?.child?.task && !scope.owner) {
-      this.#arguments ??= new ArgumentGuard(this.history);
-      const moved = this.#arguments.check(operation, item.child.task);
-      if (moved) throw this.fail(new FinalFailure(moved));
-    }
+    if (item?.child?.task) problem = this.arguments.check(operation, item.child.task);
+    if (item?.question) problem = this.arguments.checkQuestion(operation, item.question.permits);
+    if (problem) throw this.fail(new FinalFailure(problem));
     operation.lostContext = scope !== current.getStore();
     operation.origin.timerMillis = timers.shortestPending();
     this.scheduler.operations.set(key, operation);

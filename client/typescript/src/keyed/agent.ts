@@ -139,6 +139,7 @@ export class KeyedAgent<S> {
 
   async #load(run: Run, key: string): Promise<State<S>> {
     const stored = await run.live.agent.retry(() => run.client.documents.get(this.#prefix + key));
+    run.live.arguments.stateRevision = stored?.revision ?? 0;
     try {
       const value = stored ? await this.#codec.decode(stored.data) : this.#codec.initial();
       return new State(key, value, stored, this.#codec, run);

@@ -20,7 +20,7 @@ from caxton._engine.history import History
 from caxton._engine.scope import Operation
 from caxton._envelopes import identity
 from caxton._log import log
-from caxton._protocol import pb
+from caxton._protocol import Message, pb
 from caxton.errors import FinalFailure
 
 # Larger arguments, such as a whole conversation, would cost more in each turn than in the last.
@@ -28,6 +28,10 @@ _PARTS_MAX = 200
 _TEXT_MAX = 4096
 _SCALARS = (str, bytes, float, type(None), Decimal, UUID, date, Enum, PurePath)
 _ADVICE = "Sort sets, and take times, random values and outside data from the run or a step"
+_STALE = (
+    ", because later calls have changed the agent's state. "
+    "Correct the state with a new call instead"
+)
 
 
 class ArgumentGuard:
@@ -52,20 +56,35 @@ class ArgumentGuard:
         digest = operation.origin.arguments_digest = _digest(call)
         recorded = entry.origin.arguments_digest if entry else 0
         if digest and recorded not in (0, digest) and recorded >> 24 == digest >> 24:
-            if (
-                entry
-                and not entry.reused
-                and 0 < entry.begun_position < self.state_revision
-                and entry.state == pb.EFFECT_STATE_DONE
-            ):
-                raise FinalFailure(
-                    f"{_name(operation)} was made with other arguments, because later calls have "
-                    "changed the agent's state. Correct the state with a new call instead"
-                )
+            if self._acted_on_older_state(entry):
+                raise FinalFailure(f"{_name(operation)} was made with other arguments{_STALE}")
+            if operation.scope.owner:
+                return
             if not self._displaced:
                 message = "a replay of run %s gave %s other arguments. %s"
                 log.warning(message, self._task_id, _name(operation), _ADVICE)
             self._displaced[recorded] = operation.key
+
+    def note_question(self, operation: Operation, permits: str) -> None:
+        """A new answer could not prevent a call that has followed the earlier one."""
+        asked = self._history.entries.get(operation.key)
+        if self.state_revision <= 0 or not asked or asked.question.asked.permits == permits:
+            return
+        for entry in self._history.entries.values():
+            follows = 0 < asked.ended_position < entry.begun_position
+            is_inside = entry.key.startswith(operation.scope.prefix)
+            if follows and is_inside and self._acted_on_older_state(entry):
+                raise FinalFailure(
+                    f"'{entry.key}' has followed an answer to '{asked.key}' that permitted "
+                    f"another call{_STALE}"
+                )
+
+    def _acted_on_older_state(self, entry: Message) -> bool:
+        """A resumed child keeps its input, so it counts before it has ended."""
+        is_done = entry.kind == pb.ENTRY_KIND_EFFECT and entry.state == pb.EFFECT_STATE_DONE
+        is_child = entry.kind == pb.ENTRY_KIND_CHILD and entry.state != pb.EFFECT_STATE_FAILED
+        is_older = not entry.reused and 0 < entry.begun_position < self.state_revision
+        return bool((is_done or is_child) and is_older)
 
     def check(self, operation: Operation) -> None:
         """Rejects a call that has moved to another key, as in a loop over a set."""

@@ -5,6 +5,8 @@ import com.google.common.collect.ListMultimap;
 import com.google.common.hash.Hashing;
 import io.caxton.client.agent.EffectCall;
 import io.caxton.client.agent.FinalFailure;
+import io.caxton.v1.EntryKind;
+import io.caxton.v1.NewQuestion;
 import io.caxton.v1.NewTask;
 import io.caxton.v1.RecordedEffect;
 import java.lang.System.Logger.Level;
@@ -21,11 +23,14 @@ final class ArgumentGuard {
   private static final String ADVICE =
       "Key each operation by its item instead of its position, and do not share a random generator"
           + " between threads";
+  private static final String STALE =
+      ", because later calls have changed the agent's state. Correct the state with a new call"
+          + " instead";
 
   private final Invocation live;
 
-  /** The position at which a keyed agent's state was last written. */
-  volatile long stateRevision;
+  /** The position at which a keyed agent's state was last written, or -1 for other runs. */
+  volatile long stateRevision = -1;
 
   /** The keys by their recorded digests. This is filled at the first difference. */
   private final ListMultimap<Integer, String> recorded = ArrayListMultimap.create();
@@ -61,12 +66,45 @@ final class ArgumentGuard {
               .putBytes(child.getPayload().asReadOnlyByteBuffer())
               .hash()
               .asInt();
-      if (!differs(operation, digest) && live.history.find(operation.key).isEmpty()) {
+      if (!differs(operation, digest)
+          && operation.scope.isRoot()
+          && live.history.find(operation.key).isEmpty()) {
         check(operation);
         live.root.queue().expected.passed.check(operation);
         live.substitutions.before(operation);
       }
     }
+  }
+
+  /** A new answer could not prevent a call that has followed the earlier one. */
+  void note(Operation operation, NewQuestion question) {
+    RecordedEffect asked = live.history.entries.get(operation.key);
+    if (stateRevision <= 0
+        || asked == null
+        || asked.getEndedPosition() == 0
+        || asked.getQuestion().getAsked().getPermits().equals(question.getPermits())) {
+      return;
+    }
+    for (RecordedEffect entry : live.history.entries.values()) {
+      if (entry.getBegunPosition() > asked.getEndedPosition()
+          && entry.getKey().startsWith(operation.scope.prefix)
+          && actedOnOlderState(entry)) {
+        String problem = "'%s' has followed an answer to '%s' that permitted another call";
+        throw live.fail(
+            new FinalFailure(problem.formatted(entry.getKey(), operation.key) + STALE),
+            operation.scope);
+      }
+    }
+  }
+
+  /** A resumed child keeps its input, so it counts before it has ended. */
+  private boolean actedOnOlderState(RecordedEffect entry) {
+    boolean isRunningChild =
+        entry.getKind() == EntryKind.ENTRY_KIND_CHILD && !History.isSettled(entry);
+    return (isRunningChild || (SubstitutionGuard.acts(entry) && History.isDone(entry)))
+        && !entry.getReused()
+        && entry.getBegunPosition() > 0
+        && entry.getBegunPosition() < stateRevision;
   }
 
   private boolean differs(Operation operation, int digest) {
@@ -79,17 +117,13 @@ final class ArgumentGuard {
     if (digest == 0 || before == 0 || before == digest) {
       return false;
     }
-    RecordedEffect made = live.history.entries.get(operation.key);
-    if (History.isDone(made)
-        && !made.getReused()
-        && made.getBegunPosition() > 0
-        && made.getBegunPosition() < stateRevision) {
+    if (actedOnOlderState(live.history.entries.get(operation.key))) {
       throw live.fail(
-          new FinalFailure(
-              name(operation)
-                  + " was made with other values, because later calls have changed the agent's"
-                  + " state. Correct the state with a new call instead"),
+          new FinalFailure(name(operation) + " was made with other values" + STALE),
           operation.scope);
+    }
+    if (!operation.isLocal() && !operation.scope.isRoot()) {
+      return true;
     }
     if (displaced.isEmpty()) {
       live.history.entries.forEach(

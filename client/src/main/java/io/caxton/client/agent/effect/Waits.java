@@ -35,8 +35,10 @@ public final class Waits {
   public Operation start(String key, EntryKind kind, RunItem action, boolean wait) {
     Operation operation = live.begin(key, kind);
     live.observer.requested(operation.key, action);
-    if (action.hasChild() && operation.scope.isRoot()) {
+    if (action.hasChild() && (operation.scope.isRoot() || live.arguments.stateRevision >= 0)) {
       live.arguments.note(operation, action.getChild().getTask());
+    } else if (action.hasQuestion()) {
+      live.arguments.note(operation, action.getQuestion());
     }
     boolean exists =
         live.history
