@@ -212,8 +212,7 @@ def test_a_payout_is_not_applied_to_a_changed_state(app, closure):
             handle.result_sync(30)
 
 
-@pytest.mark.parametrize("asks", [False, True])
-@pytest.mark.parametrize("nested", [False, True])
+@pytest.mark.parametrize(("asks", "nested"), [(False, False), (True, False), (True, True)])
 def test_a_resumed_child_is_not_applied_to_a_changed_state(app, asks, nested):
     provider, wallet = Provider("pay"), KeyedAgent(app, "wallet", 3)
 
@@ -243,6 +242,26 @@ def test_a_resumed_child_is_not_applied_to_a_changed_state(app, asks, nested):
         handle.resume_sync()
         with pytest.raises(RunFailed, match=r"transfer'.* changed the agent's state"):
             handle.result_sync(30)
+
+
+def test_a_declined_approval_is_asked_again_for_a_changed_state(app):
+    provider, wallet = Provider("mail"), KeyedAgent(app, "wallet", 3)
+
+    @wallet.method
+    async def pay_out(run: Run, state, asks: bool):
+        if asks:
+            await run.approve("ok", "Pay?", permits=state.value)
+            await provider(run, "audit")
+            await provider(run, "mail")
+        state.value += 1
+
+    with app.worker():
+        handle = pay_out.for_key("a").submit_sync(True)
+        handle.answer_sync(handle.question_sync(timeout=30), False)
+        failed(handle)
+        pay_out.for_key("a").call_sync(False)
+        handle.resume_sync()
+        assert handle.question_sync(timeout=30).permits == "4"
 
 
 def test_a_slow_branch_keeps_its_place_after_a_resume(app):

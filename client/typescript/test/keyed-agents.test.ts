@@ -92,7 +92,7 @@ test("a resumed child is not applied to a changed state", async (t) => {
     await (how.includes("nested") ? run.effect("tool", tool) : tool());
   });
   await server.serve(bank);
-  for (const how of ["plain", "asks", "nested", "nested asks"]) {
+  for (const how of ["plain", "asks", "nested asks"]) {
     isDown = true;
     const handle = await settle.submit(how, how);
     if (how.includes("asks")) await handle.answer(await handle.question(), true);

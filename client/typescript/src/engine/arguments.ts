@@ -13,7 +13,7 @@ const STALE =
 /** A difference alone is only logged, because a timestamp in the input is harmless. */
 export class ArgumentGuard {
   /** For a keyed agent, the position at which its state was last written. */
-  stateRevision?: number;
+  stateRevision = 0;
   /** The recorded digests that this pass did not give to their children. */
   readonly #displaced = new Map<number, string>();
 
@@ -24,6 +24,7 @@ export class ArgumentGuard {
     const asked = this.history.entries.get(key);
     if (!this.stateRevision || !asked?.endedPosition || asked.question.asked.permits === permits)
       return undefined;
+    if (asked.question.answer === "no") return undefined;
     const call = [...this.history.entries.values()].find(
       (each) =>
         each.begunPosition > asked.endedPosition &&
@@ -40,13 +41,12 @@ export class ArgumentGuard {
   #actedOnOlderState({ kind, state, reused, begunPosition }: Entry): boolean {
     const isDone = kind === pb.EntryKind.EFFECT && state === pb.EffectState.DONE;
     const isChild = kind === pb.EntryKind.CHILD && state !== pb.EffectState.FAILED;
-    const isOlder = !reused && begunPosition > 0 && begunPosition < (this.stateRevision ?? 0);
+    const isOlder = !reused && begunPosition > 0 && begunPosition < this.stateRevision;
     return (isDone || isChild) && isOlder;
   }
 
   /** Returns the problem if a new child would repeat one that has another key. */
-  check({ key, origin, scope }: Operation, task: Init<pb.NewTask>): string | undefined {
-    if (scope.owner && this.stateRevision === undefined) return undefined;
+  check({ key, origin }: Operation, task: Init<pb.NewTask>): string | undefined {
     // Only the turns of a loop can exchange their children.
     const hash = createHash("sha1").update(`${nameOf(key)} ${task.queue} ${task.orderingKey} `);
     origin.argumentsDigest = hash
@@ -57,7 +57,6 @@ export class ArgumentGuard {
     const differs = recorded && recorded !== origin.argumentsDigest;
     if (differs && this.#actedOnOlderState(this.history.known(key)))
       return `child '${key}' was started with another input, ${STALE}`;
-    if (scope.owner) return undefined;
     if (differs) {
       if (!this.#displaced.size)
         warn(`a replay of run ${this.history.runId} gave child '${key}' another input. ${ADVICE}`);

@@ -295,7 +295,8 @@ export class Invocation {
     const timers = this.scheduler.timersOf(scope);
     timers.before("begun", key);
     const operation = new Operation(scope, key, kind);
-    if (item?.child?.task) problem = this.arguments.check(operation, item.child.task);
+    if (item?.child?.task && !scope.owner)
+      problem = this.arguments.check(operation, item.child.task);
     if (item?.question) problem = this.arguments.checkQuestion(operation, item.question.permits);
     if (problem) throw this.fail(new FinalFailure(problem));
     operation.lostContext = scope !== current.getStore();

@@ -119,7 +119,8 @@ export function fingerprints(
 ): Map<object, Fingerprint> {
   const found = new Map<object, Fingerprint>();
   const visit = (held: unknown, path: string) => {
-    const value = held instanceof Started ? held.operation.value : held;
+    const isPending = attempt(() => held instanceof Started) && admits(held as object);
+    const value = isPending ? (held as Started<unknown>).operation.value : held;
     if (
       (typeof value === "object" || isResolver(value)) &&
       value &&

@@ -66,6 +66,17 @@ cases(0, {
     assert.equal(result, 1);
   },
 
+  async "a tool runs although it captures a revoked proxy"({ call }) {
+    const ran = await call(async () => {
+      const { proxy, revoke } = Proxy.revocable({}, {});
+      revoke();
+      const [drafts, counts] = [[proxy], [] as number[]];
+      await use(() => counts.push(drafts.length));
+      return counts;
+    });
+    assert.deepEqual(ran, [1, 1]);
+  },
+
   async "long: a replay does not lose a change to a pending result"({ call }) {
     const changed = call(async (run) => {
       const pending = await run.startStep("list", () => [1]);
@@ -107,6 +118,11 @@ cases(0, {
         () => ({ notes: new WeakMap([[Counter, { inner: { counts: [0] } }]]) }),
         (it) => it.notes.get(Counter),
         (it) => it.notes.get(Counter)!.inner.counts.push(1),
+      ),
+      subject(
+        () => new WeakMap([[Counter, { from: { cents: 5 }, to: { cents: 0 } }]]),
+        (it) => it.get(Counter),
+        (it) => Object.assign(it.get(Counter)!, { from: { cents: 0 }, to: { cents: 5 } }),
       ),
       subject(
         () => new WeakMap([[Counter, new AbortController()]]),

@@ -58,8 +58,6 @@ class ArgumentGuard:
         if digest and recorded not in (0, digest) and recorded >> 24 == digest >> 24:
             if self._acted_on_older_state(entry):
                 raise FinalFailure(f"{_name(operation)} was made with other arguments{_STALE}")
-            if operation.scope.owner:
-                return
             if not self._displaced:
                 message = "a replay of run %s gave %s other arguments. %s"
                 log.warning(message, self._task_id, _name(operation), _ADVICE)
@@ -70,7 +68,7 @@ class ArgumentGuard:
         asked = self._history.entries.get(operation.key)
         if self.state_revision <= 0 or not asked or asked.question.asked.permits == permits:
             return
-        for entry in self._history.entries.values():
+        for entry in self._history.entries.values() if asked.question.answer != "no" else ():
             follows = 0 < asked.ended_position < entry.begun_position
             is_inside = entry.key.startswith(operation.scope.prefix)
             if follows and is_inside and self._acted_on_older_state(entry):

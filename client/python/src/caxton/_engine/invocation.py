@@ -379,8 +379,6 @@ class Invocation:
                         self.divergence.began_call(operation)
                     elif kind in ACTING_KINDS and scope.framework:
                         scope.framework.check(operation)
-                    elif kind == pb.ENTRY_KIND_CHILD and self.arguments.state_revision >= 0:
-                        self.arguments.note(operation, arguments)
                     elif kind == pb.ENTRY_KIND_QUESTION:
                         self.arguments.note_question(operation, arguments[0].question.permits)
                     if self.node_timeouts:

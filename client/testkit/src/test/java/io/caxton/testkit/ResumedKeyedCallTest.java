@@ -35,7 +35,7 @@ class ResumedKeyedCallTest extends WorkflowTestBase {
   }
 
   @ParameterizedTest
-  @CsvSource({"false,false,1", "true,false,1", "false,true,1", "true,true,1", "true,true,0"})
+  @CsvSource({"false,false,1", "true,false,1", "true,true,1", "true,true,0"})
   void shouldFailOnlyIfItsChildHasAnOutdatedInput(boolean asks, boolean nested, int added)
       throws Exception {
     var debts = KeyedAgent.of("debts", int[].class, new int[] {3, 0});

@@ -29,8 +29,8 @@ final class ArgumentGuard {
 
   private final Invocation live;
 
-  /** The position at which a keyed agent's state was last written, or -1 for other runs. */
-  volatile long stateRevision = -1;
+  /** The position at which a keyed agent's state was last written. */
+  volatile long stateRevision;
 
   /** The keys by their recorded digests. This is filled at the first difference. */
   private final ListMultimap<Integer, String> recorded = ArrayListMultimap.create();
@@ -66,9 +66,7 @@ final class ArgumentGuard {
               .putBytes(child.getPayload().asReadOnlyByteBuffer())
               .hash()
               .asInt();
-      if (!differs(operation, digest)
-          && operation.scope.isRoot()
-          && live.history.find(operation.key).isEmpty()) {
+      if (!differs(operation, digest) && live.history.find(operation.key).isEmpty()) {
         check(operation);
         live.root.queue().expected.passed.check(operation);
         live.substitutions.before(operation);
@@ -79,9 +77,10 @@ final class ArgumentGuard {
   /** A new answer could not prevent a call that has followed the earlier one. */
   void note(Operation operation, NewQuestion question) {
     RecordedEffect asked = live.history.entries.get(operation.key);
-    if (stateRevision <= 0
+    if (stateRevision == 0
         || asked == null
         || asked.getEndedPosition() == 0
+        || asked.getQuestion().getAnswer().equals("no")
         || asked.getQuestion().getAsked().getPermits().equals(question.getPermits())) {
       return;
     }
@@ -121,9 +120,6 @@ final class ArgumentGuard {
       throw live.fail(
           new FinalFailure(name(operation) + " was made with other values" + STALE),
           operation.scope);
-    }
-    if (!operation.isLocal() && !operation.scope.isRoot()) {
-      return true;
     }
     if (displaced.isEmpty()) {
       live.history.entries.forEach(

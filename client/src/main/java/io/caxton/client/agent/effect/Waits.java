@@ -35,7 +35,7 @@ public final class Waits {
   public Operation start(String key, EntryKind kind, RunItem action, boolean wait) {
     Operation operation = live.begin(key, kind);
     live.observer.requested(operation.key, action);
-    if (action.hasChild() && (operation.scope.isRoot() || live.arguments.stateRevision >= 0)) {
+    if (action.hasChild() && operation.scope.isRoot()) {
       live.arguments.note(operation, action.getChild().getTask());
     } else if (action.hasQuestion()) {
       live.arguments.note(operation, action.getQuestion());
