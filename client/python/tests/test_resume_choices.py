@@ -244,14 +244,17 @@ def test_a_resumed_child_is_not_applied_to_a_changed_state(app, asks, nested):
             handle.result_sync(30)
 
 
-def test_a_declined_approval_is_asked_again_for_a_changed_state(app):
+@pytest.mark.parametrize("acted", [False, True])
+def test_a_declined_approval_is_asked_again_unless_a_call_has_followed(app, acted):
     provider, wallet = Provider("mail"), KeyedAgent(app, "wallet", 3)
 
     @wallet.method
     async def pay_out(run: Run, state, asks: bool):
         if asks:
-            await run.approve("ok", "Pay?", permits=state.value)
-            await provider(run, "audit")
+            if await run.approve("ok", "Pay in cash?", permits=state.value):
+                await provider(run, "cash")
+            elif acted:
+                await provider(run, "voucher")
             await provider(run, "mail")
         state.value += 1
 
@@ -261,7 +264,11 @@ def test_a_declined_approval_is_asked_again_for_a_changed_state(app):
         failed(handle)
         pay_out.for_key("a").call_sync(False)
         handle.resume_sync()
-        assert handle.question_sync(timeout=30).permits == "4"
+        if acted:
+            with pytest.raises(RunFailed, match=r"'voucher' has followed an answer to 'ok'"):
+                handle.result_sync(30)
+        else:
+            assert handle.question_sync(timeout=30).permits == "4"
 
 
 def test_a_slow_branch_keeps_its_place_after_a_resume(app):

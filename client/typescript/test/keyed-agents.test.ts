@@ -106,3 +106,22 @@ test("a resumed child is not applied to a changed state", async (t) => {
     );
   }
 });
+
+test("a declined approval is not asked again after a call has followed it", async (t) => {
+  const server = await testServer(t);
+  const bank = new App();
+  const debts = new KeyedAgent(bank, "debts", 3);
+  const add = debts.method("add", (_, state) => ++state.value);
+  const settle = debts.method("settle", async (run, state) => {
+    const inCash = await run.approve("ok", "Pay in cash?", { permits: state.value });
+    await run.effect(inCash ? "cash" : "voucher", () => 1);
+    await run.effect("mail", () => Promise.reject(new FinalFailure("down")));
+  });
+  await server.serve(bank);
+  const handle = await settle.submit("ann");
+  await handle.answer(await handle.question(), false);
+  await assert.rejects(handle.result(), /down/);
+  await add.call("ann");
+  await handle.resume();
+  await assert.rejects(handle.result({ timeout: "30s" }), /'voucher' has followed an answer/);
+});

@@ -24,7 +24,6 @@ export class ArgumentGuard {
     const asked = this.history.entries.get(key);
     if (!this.stateRevision || !asked?.endedPosition || asked.question.asked.permits === permits)
       return undefined;
-    if (asked.question.answer === "no") return undefined;
     const call = [...this.history.entries.values()].find(
       (each) =>
         each.begunPosition > asked.endedPosition &&

@@ -68,7 +68,7 @@ class ArgumentGuard:
         asked = self._history.entries.get(operation.key)
         if self.state_revision <= 0 or not asked or asked.question.asked.permits == permits:
             return
-        for entry in self._history.entries.values() if asked.question.answer != "no" else ():
+        for entry in self._history.entries.values():
             follows = 0 < asked.ended_position < entry.begun_position
             is_inside = entry.key.startswith(operation.scope.prefix)
             if follows and is_inside and self._acted_on_older_state(entry):

@@ -9,6 +9,7 @@ import io.caxton.client.durable.KeyedAgent;
 import io.caxton.client.durable.RunHandle;
 import io.caxton.client.durable.Worker;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -68,5 +69,30 @@ class ResumedKeyedCallTest extends WorkflowTestBase {
       assertThatThrownBy(() -> handle.result(PATIENCE))
           .hasMessageContainingAll("transfer'", "changed the agent's state");
     }
+  }
+
+  @Test
+  void shouldNotAskAgainAfterACallHasFollowedARefusal() throws Exception {
+    var debts = KeyedAgent.of("debts", int[].class, new int[] {3});
+    var add = debts.method("add", Void.class, Integer.class);
+    var settle = debts.method("settle", Void.class, String.class);
+    closing(
+        Worker.builder(client)
+            .handle(add, (run, state, none) -> ++state.get()[0])
+            .handle(
+                settle,
+                (run, state, none) -> {
+                  boolean inCash = run.approve("ok", "Pay in cash?", state.get()[0]);
+                  return pay(
+                      run, run.effect(inCash ? "cash" : "voucher", String.class, call -> "3"));
+                })
+            .start());
+    RunHandle<String> handle = settle.forKey("ann").submit(client, null);
+    handle.awaitQuestion("ok", PATIENCE).answer("no");
+    assertFailsOnce(handle, "down");
+    add.forKey("ann").submit(client, null).result(PATIENCE);
+    handle.resume();
+    assertThatThrownBy(() -> handle.result(PATIENCE))
+        .hasMessageContaining("'voucher' has followed an answer to 'ok'");
   }
 }

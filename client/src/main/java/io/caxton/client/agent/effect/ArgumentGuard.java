@@ -80,7 +80,6 @@ final class ArgumentGuard {
     if (stateRevision == 0
         || asked == null
         || asked.getEndedPosition() == 0
-        || asked.getQuestion().getAnswer().equals("no")
         || asked.getQuestion().getAsked().getPermits().equals(question.getPermits())) {
       return;
     }
@@ -88,10 +87,10 @@ final class ArgumentGuard {
       if (entry.getBegunPosition() > asked.getEndedPosition()
           && entry.getKey().startsWith(operation.scope.prefix)
           && actedOnOlderState(entry)) {
-        String problem = "'%s' has followed an answer to '%s' that permitted another call";
-        throw live.fail(
-            new FinalFailure(problem.formatted(entry.getKey(), operation.key) + STALE),
-            operation.scope);
+        String problem =
+            "'%s' has followed an answer to '%s' that permitted another call"
+                .formatted(entry.getKey(), operation.key);
+        throw live.fail(new FinalFailure(problem + STALE), operation.scope);
       }
     }
   }
