@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { EventEmitter } from "node:events";
+import { inspect } from "node:util";
 import * as ai from "ai";
 import { App, KeyedAgent } from "caxton-sdk";
 import { unrecorded } from "caxton-sdk/vercel-ai";
@@ -10,6 +11,8 @@ import { generate, io } from "./fixtures.js";
 
 const use = (execute: (input: { n: number }) => unknown) =>
   generate({ ...loop, model: scripted(["t", "t"]), tools: { t: action(execute) } });
+
+const hidden = Symbol();
 
 class Counter {
   #count = 0;
@@ -64,6 +67,26 @@ cases(0, {
       return 1;
     });
     assert.equal(result, 1);
+  },
+
+  async "a tool may read a weak map of promises, whatever the order of its entries"({ call }) {
+    const result = await call(async (run) => {
+      const shared = {};
+      const orders = Array.from({ length: 30 }, (_, id) => ({ id }));
+      const users = new WeakMap<object, unknown>(
+        orders.map((order) => [order, Promise.resolve([...Array<0>(order.id), shared])]),
+      );
+      await use(async () => {
+        await io();
+        const scratch = Array.from({ length: 200 }, () => ({}));
+        for (const key of scratch) users.set(key, 0);
+        for (const key of scratch) users.delete(key);
+        return users.get(orders[0]!);
+      });
+      replay(run);
+      return orders.length;
+    });
+    assert.equal(result, 30);
   },
 
   async "a tool runs although it captures a revoked proxy"({ call }) {
@@ -125,9 +148,44 @@ cases(0, {
         (it) => Object.assign(it.get(Counter)!, { from: { cents: 0 }, to: { cents: 5 } }),
       ),
       subject(
+        () => new WeakMap([Counter, Bot].map((key, cents) => [key, { wallet: { cents } }])),
+        (it) => it.get(Bot),
+        (it) => ([it.get(Counter)!.wallet.cents, it.get(Bot)!.wallet.cents] = [1, 0]),
+      ),
+      subject(
+        () => new WeakMap([[Counter, Promise.resolve({ counts: [0] })]]),
+        (it) => it.get(Counter),
+        (it) => it.get(Counter)!.then(({ counts }) => counts.push(1)),
+      ),
+      subject(
+        () => Object.assign(new WeakMap(), { log: [0] }),
+        (it) => it.log,
+        (it) => it.log.push(1),
+      ),
+      subject(
+        () => new WeakMap([[Counter, { [hidden]: [0], [inspect.custom]: () => "Account" }]]),
+        (it) => it.get(Counter),
+        (it) => it.get(Counter)![hidden].push(1),
+      ),
+      subject(
+        () => new WeakMap([[Counter, new Request("http://localhost", { headers: { a: "b" } })]]),
+        (it) => [...it.get(Counter)!.headers],
+        (it) => it.get(Counter)!.headers.set("a", "c"),
+      ),
+      subject(
         () => new WeakMap([[Counter, new AbortController()]]),
         (it) => it.get(Counter),
         (it) => it.get(Counter)!.abort(),
+      ),
+      subject(
+        () => new WeakMap([[Counter, { signal: new AbortController().signal }]]),
+        (it) => new Request("http://localhost", it.get(Counter)),
+        (it) => (it.get(Counter)!.signal = AbortSignal.abort()),
+      ),
+      subject(
+        () => new WeakMap([[Counter, Object.defineProperty(new Headers(), "log", { value: [0] })]]),
+        (it) => [...it.get(Counter)!],
+        (it) => (Reflect.get(it.get(Counter)!, "log") as number[]).push(1),
       ),
       (writes: boolean) => new Bot(new Counter()).ask(writes ? "add" : "read"),
     ]) {
