@@ -15,11 +15,13 @@ from laws.correspondent import Correspondent, persist
 from laws.evidence import GRACE_SECONDS, WORKER_FAULTS, Fault
 from laws.judge import judge
 from laws.ledger import Ledger
-from laws.programs import expand, generations
+from laws.programs import expand, generations, runs, walk
 from laws.restore import RESTORES, restore
 from laws.workers import Worker
 
 CACHES = {"replay": "0", "evict": "5"}
+# A replay whose threads take a lock in another order waits this long on a busy worker.
+LOCK_SECONDS = 60
 
 
 class Batch:
@@ -177,6 +179,8 @@ class Batch:
 
     def _is_stuck(self, name):
         silence = time.monotonic() - max(self._active[name], self._healed)
+        if silence > self._options.patience and _has_lock(self.programs[name]):
+            silence -= LOCK_SECONDS
         # A run that is replayed forever is never silent.
         return silence > self._options.patience or len(self.events[name]) > 10_000
 
@@ -209,3 +213,7 @@ class Batch:
         with suppress(NotFound):
             handle = Handle(self.client, self.ids[run])
             self.histories[run] = await persist(handle.history)
+
+
+def _has_lock(program):
+    return any("lock" in node for _, run in runs(program, "") for _, node, _ in walk(run))
