@@ -121,7 +121,9 @@ test("a check covers continuations and retries, and warns of what it missed", as
   const warned = t.mock.method(console, "warn", () => undefined);
   setup();
   await server.check(payOnce);
-  assert.match(String(warned.mock.calls[0]?.arguments), /could not interrupt.*'pay'/);
+  // The worker may report the failure of the previous check first.
+  const warnings = warned.mock.calls.map((each) => each.arguments).join("\n");
+  assert.match(warnings, /could not interrupt.*'pay'/);
 });
 
 const wrapping = app.task("wrapping", { pauseOnFailure: true, attempts: 1 }, async (run) => {
