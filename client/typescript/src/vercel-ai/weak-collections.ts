@@ -8,6 +8,9 @@ import { isExempt } from "./unrecorded.js";
 /** These keep caches or listeners under symbols, which change when they are merely used. */
 const CACHING = /^\[object (Request|Response|Headers|AbortSignal)]$/;
 
+const isCaching = (object: object) =>
+  attempt(() => CACHING.test(Object.prototype.toString.call(object)));
+
 export const isWeak = (value: unknown) => types.isWeakMap(value) || types.isWeakSet(value);
 
 /** Prints each object once, because one deep print takes exponential time in a dense graph. */
@@ -41,24 +44,19 @@ class Entry extends Array<unknown> {}
 function print(object: object): string {
   // A built-in such as AbortController shows its private state only in a deeper print.
   const depth = inspect.custom in object ? 2 : Number(object instanceof Entry);
-  return inspect(object, {
-    showHidden: true,
-    depth,
-    maxArrayLength: null,
-    maxStringLength: null,
-    sorted: true,
-  });
+  const limits = { depth, maxArrayLength: null, maxStringLength: null };
+  const text = inspect(object, { ...limits, showHidden: true, sorted: true });
+  return isCaching(object) && (object as Request).bodyUsed ? `used ${text}` : text;
 }
 
 function contentOf(object: object): unknown[] {
   const slot = (name: RegExp) => attempt(() => internals(object, name)[0]?.[1]);
-  // A promise's own fields lead to the async context, which changes throughout the run.
-  if (types.isPromise(object)) return [slot(/^\[\[PromiseResult/)];
+  // A promise's symbols lead to the async context, which changes throughout the run.
+  if (types.isPromise(object))
+    return [slot(/^\[\[PromiseResult/), ...(Object.values(object) as unknown[])];
   if (types.isArrayBufferView(object)) return [];
-  const isCaching = CACHING.test(Object.prototype.toString.call(object));
-  const fields = (isCaching ? Object.getOwnPropertyNames(object) : Reflect.ownKeys(object)).map(
-    (key): unknown => Object.getOwnPropertyDescriptor(object, key)?.value,
-  );
+  const keys = isCaching(object) ? Object.getOwnPropertyNames(object) : Reflect.ownKeys(object);
+  const fields = keys.map((key): unknown => Object.getOwnPropertyDescriptor(object, key)?.value);
   if (object instanceof Map || object instanceof Set)
     return [...fields, ...[...(object as Map<unknown, unknown>).entries()].flat()];
   const entries = (isWeak(object) && slot(/^\[\[Entries/)) || [];

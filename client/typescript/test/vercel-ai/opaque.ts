@@ -14,6 +14,11 @@ const use = (execute: (input: { n: number }) => unknown) =>
 
 const hidden = Symbol();
 
+const strict = <T extends object>(target: T) =>
+  new Proxy(target, {
+    get: (_, key) => (key in target ? Reflect.get(target, key) : assert.fail("unknown field")),
+  });
+
 class Counter {
   #count = 0;
   add() {
@@ -171,6 +176,22 @@ cases(0, {
         () => new WeakMap([[Counter, new Request("http://localhost", { headers: { a: "b" } })]]),
         (it) => [...it.get(Counter)!.headers],
         (it) => it.get(Counter)!.headers.set("a", "c"),
+      ),
+      subject(
+        () =>
+          new WeakMap([[Counter, new Request("http://localhost", { method: "PUT", body: "" })]]),
+        (it) => it.get(Counter)!.method,
+        (it) => it.get(Counter)!.text().catch(String),
+      ),
+      subject(
+        () => new WeakMap([[Counter, Object.assign(Promise.resolve(), { log: [0] })]]),
+        (it) => it.get(Counter)!.log,
+        (it) => it.get(Counter)!.log.push(1),
+      ),
+      subject(
+        () => new WeakMap([[Counter, strict({ count: 0 })]]),
+        (it) => it.get(Counter)!.count,
+        (it) => it.get(Counter)!.count++,
       ),
       subject(
         () => new WeakMap([[Counter, new AbortController()]]),
