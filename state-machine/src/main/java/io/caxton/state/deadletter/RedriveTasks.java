@@ -128,7 +128,7 @@ final class RedriveTasks {
   }
 
   private Task anew(Fleet fleet, Task dead, String id, int index) {
-    return TaskMaker.again(replica.progress(), fleet, dead)
+    return TaskMaker.copy(replica.progress(), fleet, dead)
         .setId(id)
         .setSubmittedIndex(index)
         .setRedrivenFrom(dead.getId())

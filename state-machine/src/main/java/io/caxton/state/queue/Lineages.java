@@ -83,16 +83,18 @@ public record Lineages(
             .orElseGet(
                 () ->
                     TaskLineage.newBuilder()
-                        .addAllAncestors(parent.getCopiedFromList())
                         .setRootTaskId(parent.getId())
                         .addAllRootLabels(parent.getLabelsList()))
             .setParentTaskId(parent.getId());
-    if (lineage.getAncestorsCount() == ANCESTORS_MAX) {
-      List<Long> kept = new ArrayList<>(lineage.getAncestorsList());
-      kept.remove(ANCESTORS_MAX / 2);
-      lineage.clearAncestors().addAllAncestors(kept);
+    List<Long> ancestors = new ArrayList<>(lineage.getAncestorsList());
+    parent.getCopiedFromList().stream()
+        .filter(original -> !lineage.getAncestorsList().contains(original))
+        .forEach(ancestors::add);
+    ancestors.add(identity(parent));
+    while (ancestors.size() > ANCESTORS_MAX) {
+      ancestors.remove(ANCESTORS_MAX / 2);
     }
-    return lineage.addAncestors(identity(parent)).build();
+    return lineage.clearAncestors().addAllAncestors(ancestors).build();
   }
 
   private Optional<String> parentRunId(TaskOrBuilder task) {

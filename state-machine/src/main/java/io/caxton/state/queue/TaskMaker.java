@@ -83,7 +83,7 @@ public final class TaskMaker {
   }
 
   /** A new task with the payload and settings of one that has ended. Its timeouts restart. */
-  public static Task.Builder again(Progress now, Fleet fleet, Task stored) {
+  private static Task.Builder again(Progress now, Fleet fleet, Task stored) {
     Task ended = TaskContent.COMPENSATION.attach(fleet, TaskContent.PAYLOAD.attach(fleet, stored));
     Task.Builder task =
         begin(now, ended.getQueue())
@@ -123,6 +123,15 @@ public final class TaskMaker {
       TimeOuts.dueAt(task, ended.getDueWallMillis(), now);
     }
     return task;
+  }
+
+  /** A fork or redrive, which an erasure of the original must find with all that it starts. */
+  public static Task.Builder copy(Progress now, Fleet fleet, Task original) {
+    Task.Builder task = again(now, fleet, original);
+    return now.hasSafeguards()
+        ? task.clearCopiedFrom()
+            .addAllCopiedFrom(Lineages.in(fleet).below(original).getAncestorsList())
+        : task;
   }
 
   /** The failed task with new attempts and timeouts. */

@@ -129,9 +129,7 @@ final class ErasedFamily {
     return (fork != null
             && fork.getRunId().equals(run.getId())
             && hadId(run.getForkedFrom(), fork.getSubmittedWallMillis()))
-        || (run.getEndedOrder() != 0
-            && isGone(run.getSubject())
-            && hadId(run.getSubject(), run.getEndedWallMillis()));
+        || (isGone(run.getSubject()) && hadId(run.getSubject(), run.getEndedWallMillis()));
   }
 
   boolean has(Question question) {

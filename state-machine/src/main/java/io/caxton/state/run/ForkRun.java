@@ -64,14 +64,11 @@ record ForkRun(
       return Refusals.reply(refusal.get());
     }
     Task.Builder fork =
-        TaskMaker.again(replica.progress(), fleet, original)
+        TaskMaker.copy(replica.progress(), fleet, original)
             .setId(freeId(fleet, request))
             .clearLineage()
             .setContentHash(hash)
             .setPayload(request.hasPayload() ? request.getPayload() : original.getPayload());
-    if (replica.progress().hasSafeguards()) {
-      fork.clearCopiedFrom().addAllCopiedFrom(Lineages.in(fleet).below(stored).getAncestorsList());
-    }
     StoredRun.Builder run =
         runs.rows.get(fleet, runs.begin(fleet, fork)).toBuilder()
             .setForkedFrom(original.getId())

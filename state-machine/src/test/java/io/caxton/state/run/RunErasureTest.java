@@ -11,6 +11,7 @@ import io.caxton.v1.AskQuestionRequest;
 import io.caxton.v1.ChangeTasksRequest;
 import io.caxton.v1.Command;
 import io.caxton.v1.Completion;
+import io.caxton.v1.Continuation;
 import io.caxton.v1.ErasedItem;
 import io.caxton.v1.ErasureReport;
 import io.caxton.v1.ForkRunRequest;
@@ -204,6 +205,42 @@ class RunErasureTest extends ErasureFixture {
     assertThat(fleet().rows(FleetTable.QUESTIONS)).hasSize(2);
     erase(id("t"));
     assertThat(fleet().rows(FleetTable.QUESTIONS)).isEmpty();
+  }
+
+  @ParameterizedTest(name = "group member: {0}")
+  @ValueSource(booleans = {false, true})
+  void shouldEraseTheChildOfAPurgedRedrive(boolean member) {
+    startRoot();
+    if (member) {
+      send(item("g").setDelegate(group(1)));
+      grant = grantChild();
+    }
+    String dead = grant.getTaskId();
+    kill(grant);
+    redrive(dead);
+    grant = member ? grantChild() : replica.grant(agent);
+    assertThat(grant.getTaskId()).isNotEqualTo(dead);
+    String child = send(child("c", true)).getChildId();
+    replica.completeOne(agent, grant);
+    purge(replica.task(grant.getTaskId()));
+    replica.pass(1_000);
+    assertThat(fleet().rows(FleetTable.TASKS)).containsKey(child);
+    erase(id(dead));
+    assertThat(fleet().rows(FleetTable.TASKS)).doesNotContainKey(child);
+  }
+
+  @Test
+  void shouldEraseTheContinuedHistoryOfADeadChildThatWasJustPurged() {
+    startRoot();
+    send(child("c", true));
+    complete(
+        grantChild(), Completion.newBuilder().setContinuation(Continuation.getDefaultInstance()));
+    grant = grantChild();
+    send(step("s", "secret"));
+    kill(grant);
+    purge(replica.task(grant.getTaskId()));
+    erase(id("t"));
+    assertThat(rows(row -> row.contains("secret"))).isEmpty();
   }
 
   @ParameterizedTest
