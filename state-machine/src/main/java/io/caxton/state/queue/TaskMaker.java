@@ -90,7 +90,6 @@ public final class TaskMaker {
             .setState(TaskState.TASK_STATE_PENDING)
             .setPayload(ended.getPayload())
             .addAllLabels(ended.getLabelsList())
-            .addAllCopiedFrom(ended.getCopiedFromList())
             .setPriority(ended.getPriority())
             .setAttemptTimeoutMillis(ended.getAttemptTimeoutMillis())
             .setLeaseMillis(ended.getLeaseMillis())
@@ -129,8 +128,7 @@ public final class TaskMaker {
   public static Task.Builder copy(Progress now, Fleet fleet, Task original) {
     Task.Builder task = again(now, fleet, original);
     return now.hasSafeguards()
-        ? task.clearCopiedFrom()
-            .addAllCopiedFrom(Lineages.in(fleet).below(original).getAncestorsList())
+        ? task.addAllCopiedFrom(Lineages.in(fleet).below(original).getAncestorsList())
         : task;
   }
 
@@ -139,6 +137,7 @@ public final class TaskMaker {
     return again(now, fleet, failed)
         .setId(failed.getId())
         .setRedrivenFrom(failed.getId())
+        .addAllCopiedFrom(failed.getCopiedFromList())
         .setContentHash(failed.getContentHash())
         .setSubmittedPosition(failed.getSubmittedPosition())
         .setSubmittedIndex(failed.getSubmittedIndex())

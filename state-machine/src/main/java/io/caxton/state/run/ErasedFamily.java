@@ -110,6 +110,8 @@ final class ErasedFamily {
             || runIds.contains(task.getRunId())
             || runIds.contains(task.getParentRunId())
             || runIds.contains(runOf(task.getGroupId()))
+            // A resumed member has left its group, but names itself as the task that was redriven.
+            || runIds.contains(runOf(task.getRedrivenFrom()))
             || runIds.contains(runOf(noticedQuestion(task)))
             || isOwner(task.getCompensatesTaskId(), at, task.hasLineage())
             || hadId(task.getRedrivenFrom(), at)

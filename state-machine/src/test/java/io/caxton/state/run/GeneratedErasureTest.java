@@ -35,9 +35,11 @@ import io.caxton.v1.TaskState;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -55,6 +57,7 @@ class GeneratedErasureTest extends ErasureFixture {
   private final Map<String, String> roots = new TreeMap<>();
 
   private final List<Grant> held = new ArrayList<>();
+  private final Set<String> purged = new HashSet<>();
 
   static long[] seeds() {
     return Seeds.of(GeneratedErasureTest.class, Seeds.rounds(2, 20));
@@ -107,6 +110,7 @@ class GeneratedErasureTest extends ErasureFixture {
       }
       int busy = round <= 4 ? 3 : 0;
       erase(filter, marker, () -> IntStream.range(0, busy).forEach(i -> act(upgraded)));
+      sweepPurgedHistories();
       assertThat(rows(row -> row.contains(marker))).as("seed %d", seed).isEmpty();
       assertThat(
               OutcomeErasure.find(
@@ -138,6 +142,18 @@ class GeneratedErasureTest extends ErasureFixture {
   @Test
   void shouldEraseARedriveThatWasResumedLater() throws Exception {
     shouldEraseGeneratedTreesAndNothingElse(78286410120648L);
+  }
+
+  /** A purge leaves a history to the next sweeps, and may have cut its only link to the tree. */
+  private void sweepPurgedHistories() {
+    for (int sweeps = 0;
+        fleet().rows(FleetTable.RUNS).values().stream()
+            .map(StoredRun::getSubject)
+            .anyMatch(id -> purged.contains(id) && fleet().row(FleetTable.TASKS, id) == null);
+        sweeps++) {
+      assertThat(sweeps).as("sweeps that a purged history outlasts").isLessThan(50);
+      replica.pass(1_000);
+    }
   }
 
   private void act(boolean upgraded) {
@@ -255,6 +271,7 @@ class GeneratedErasureTest extends ErasureFixture {
                     && task.getState() != TaskState.TASK_STATE_DEAD
                     && task.getRedrivenFrom().isEmpty()))) {
           purge(task);
+          purged.add(task.getId());
         }
       }
       default -> {}

@@ -15,6 +15,7 @@ import io.caxton.v1.Continuation;
 import io.caxton.v1.ErasedItem;
 import io.caxton.v1.ErasureReport;
 import io.caxton.v1.ForkRunRequest;
+import io.caxton.v1.Grant;
 import io.caxton.v1.NewQuestion;
 import io.caxton.v1.NewTask;
 import io.caxton.v1.SubmitGroupRequest;
@@ -241,6 +242,28 @@ class RunErasureTest extends ErasureFixture {
     purge(replica.task(grant.getTaskId()));
     erase(id("t"));
     assertThat(rows(row -> row.contains("secret"))).isEmpty();
+  }
+
+  @Test
+  void shouldEraseAnOlderMemberThatWasResumedAfterItsParentExpired() {
+    replica.submit("t");
+    grant = replica.grant(agent);
+    send(child("c", true));
+    Grant parent = grant = grantChild();
+    send(item("g").setDelegate(group(1)));
+    grant = grantChild();
+    send(step("s", "secret"));
+    kill(grant);
+    replica.completeOne(agent, parent);
+    purge(replica.task(parent.getTaskId()));
+    replica.pass(1_000);
+    replica.raiseLevel();
+    redrive(grant.getTaskId());
+    assertThat(replica.task(grant.getTaskId()).getGroupId()).isEmpty();
+    String namesake = parent.getTaskId() + "-of-a-client";
+    replica.submit(namesake);
+    erase(id("t"));
+    assertThat(fleet().rows(FleetTable.TASKS).keySet()).containsExactly(namesake);
   }
 
   @ParameterizedTest
