@@ -249,7 +249,8 @@ class RunErasureTest extends ErasureFixture {
     replica.submit("t");
     grant = replica.grant(agent);
     send(child("c", true));
-    Grant parent = grant = grantChild();
+    grant = grantChild();
+    Grant parent = grant;
     send(item("g").setDelegate(group(1)));
     grant = grantChild();
     send(step("s", "secret"));
