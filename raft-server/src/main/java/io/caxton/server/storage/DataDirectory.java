@@ -3,6 +3,7 @@ package io.caxton.server.storage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Optional;
 
 /**
@@ -143,7 +144,9 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   private static boolean holdsFiles(Path tree) throws IOException {
-    if (!Files.isDirectory(tree)) {
+    // Files.isDirectory is also false on a failing disk, which must not pass for an empty one.
+    if (Files.notExists(tree)
+        || !Files.readAttributes(tree, BasicFileAttributes.class).isDirectory()) {
       return false;
     }
     try (var files = Files.walk(tree)) {

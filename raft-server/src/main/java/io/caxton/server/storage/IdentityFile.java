@@ -52,7 +52,7 @@ record IdentityFile(Path file) {
   }
 
   Optional<Identity> read() throws IOException {
-    if (!Files.exists(file)) {
+    if (Files.notExists(file)) {
       return Optional.empty();
     }
     String text = Files.readString(file);

@@ -7,6 +7,7 @@ import io.caxton.server.storage.FirstStart.Claim;
 import io.caxton.server.storage.FirstStart.Wish;
 import io.caxton.state.limit.FeatureLevel;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -217,6 +218,27 @@ class FirstStartTest {
           .hasMessageContaining("the Raft log of node n1")
           .hasMessageContaining("new node id and --join");
     }
+  }
+
+  @Test
+  void shouldNotReportAnUnreadableLogAsLost() throws Exception {
+    bootstrapAll();
+    nodes.get("n1").started();
+    makeUnreadable(nodes.get("n1").raft());
+
+    assertThatThrownBy(() -> admit("n1", Wish.RESUME)).isInstanceOf(FileSystemException.class);
+  }
+
+  @Test
+  void shouldNotReportAnUnreadableIdentityAsAbsent() throws Exception {
+    makeUnreadable(directory.resolve("identity"));
+
+    assertThatThrownBy(() -> DataDirectory.open(directory)).isInstanceOf(FileSystemException.class);
+  }
+
+  /** Unlike permissions, a link to itself also stops root. */
+  private static void makeUnreadable(Path path) throws IOException {
+    Files.createSymbolicLink(path, path);
   }
 
   @Test
