@@ -17,6 +17,7 @@ final class DiskErrors {
         || errorLine.contains("cannot be opened: java.nio.file.FileAlreadyExistsException")
         || errorLine.contains("cannot be created: java.nio.file.FileAlreadyExistsException")
         || errorLine.endsWith("cannot be opened: Not marked!")
+        || errorLine.contains("cannot be opened: Failed to FORMAT a new storage dir")
         || errorLine.contains("Input/output error");
   }
 }

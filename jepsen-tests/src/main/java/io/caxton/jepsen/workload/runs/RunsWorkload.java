@@ -167,19 +167,7 @@ public final class RunsWorkload implements Workload {
   @Override
   public void drain(Context context) {
     hosts.keySet().forEach(id -> Calls.untilPresent(DRAIN, () -> replace(context, id)));
-    Calls.untilPresent(
-        DRAIN,
-        () -> {
-          answerAll(context);
-          return Optional.of(
-                  Calls.untilAnswered(
-                          () ->
-                              client
-                                  .queues()
-                                  .get(context.prefix() + "runs", ReadOptions.getDefaultInstance()))
-                      .getQueue())
-              .filter(queue -> queue.getPendingTasks() + queue.getRunningTasks() == 0);
-        });
+    awaitBacklog(context);
     List<String> outcomes =
         Calls.untilAnswered(
             () -> {
@@ -207,6 +195,33 @@ public final class RunsWorkload implements Workload {
                         () -> end(id, Collections.frequency(outcomes, id)),
                         end -> end)));
     hosts.values().forEach(CaxtonClient::close);
+  }
+
+  /** Long faults leave a long backlog, so this gives up only if the backlog stops shrinking. */
+  private void awaitBacklog(Context context) {
+    long left = Long.MAX_VALUE;
+    while (left > 0) {
+      long before = left;
+      left =
+          Calls.untilPresent(
+                  DRAIN,
+                  () -> {
+                    answerAll(context);
+                    return Optional.of(unfinished(context)).filter(now -> now < before);
+                  })
+              .orElse(0L);
+    }
+  }
+
+  private long unfinished(Context context) {
+    var queue =
+        Calls.untilAnswered(
+                () ->
+                    client
+                        .queues()
+                        .get(context.prefix() + "runs", ReadOptions.getDefaultInstance()))
+            .getQueue();
+    return queue.getPendingTasks() + queue.getRunningTasks();
   }
 
   private Map<String, Object> end(String id, int outcomes) {
