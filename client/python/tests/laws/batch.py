@@ -20,7 +20,7 @@ from laws.restore import RESTORES, restore
 from laws.workers import Worker
 
 CACHES = {"replay": "0", "evict": "5"}
-# A replay whose threads take a lock in another order waits this long on a busy worker.
+# A replay whose branches take a lock in another order waits this long on a busy worker.
 LOCK_SECONDS = 60
 
 
@@ -216,4 +216,7 @@ class Batch:
 
 
 def _has_lock(program):
-    return any("lock" in node for _, run in runs(program, "") for _, node, _ in walk(run))
+    # After a resume, a call that is tried again can hold the permit that a recorded branch needs.
+    limiters = ("semaphore", "pool") if "unhandled" in program else ()
+    nodes = (node for _, run in runs(program, "") for _, node, _ in walk(run))
+    return any("lock" in node or node["op"] in limiters for node in nodes)
