@@ -22,11 +22,10 @@ export PYTHONPYCACHEPREFIX=$root/target/python/bytecode
 
 say() { printf 'bin/lib/python.sh: %s\n' "$*" >&2; }
 
-# Exits unless Python 3.$1 or newer is installed.
 need_python() {
   # Debian ships ensurepip separately, and cannot create a virtualenv without it.
-  if ! "$python" -c "import sys, ensurepip; sys.exit(sys.version_info < (3, $1))" 2> /dev/null; then
-    say "this command needs Python 3.$1 or newer with venv (on Debian: apt-get install python3-venv)"
+  if ! "$python" -c "import sys, ensurepip; sys.exit(sys.version_info < (3, 15))" 2> /dev/null; then
+    say "this command needs Python 3.15 or newer with venv. Install it, or name it in PYTHON"
     exit 77
   fi
 }
@@ -34,8 +33,7 @@ need_python() {
 # Enters the project. The virtualenv is recreated if its path, its interpreter or the pins changed.
 prepare() {
   local wanted
-  # The pinned agent frameworks need a newer Python than the SDK does.
-  need_python 11
+  need_python
   wanted=$(echo "$venv" && "$python" -VV && cat "$project/requirements-dev.txt")
   if [[ ! -x $venv/bin/python || $(cat "$venv/installed" 2> /dev/null) != "$wanted" ]]; then
     say "installing the test tools in target/python/venv ..."
@@ -65,7 +63,7 @@ run_tests() {
 
 build_wheel() {
   local builder=$root/target/python/builder
-  need_python 10
+  need_python
   "$python" -m venv --clear "$builder"
   "$builder/bin/python" -m pip wheel --quiet --no-deps --wheel-dir "$1" "$project"
 }

@@ -60,7 +60,7 @@ async def use_tool(run: Run, tool: Json) -> str:
     """Runs one tool call. The model's mistakes are returned to it, so that it can correct them."""
     try:
         order_id = str(json.loads(tool["arguments"])["order"])
-    except (ValueError, KeyError, TypeError):
+    except ValueError, KeyError, TypeError:
         return "The arguments must be a JSON object with the field 'order'."
     order = await run.step("load", load_order, order_id)
     if order is None:

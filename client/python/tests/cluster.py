@@ -58,7 +58,7 @@ class Node:
         assert self.process.poll() is None, self.log.read_text()
         try:
             status = post(self.admin_address, "cluster/get-node", {}, timeout=10)
-        except (OSError, HTTPException, RuntimeError):
+        except OSError, HTTPException, RuntimeError:
             return None
         return status["role"] if status["ready"] else None
 

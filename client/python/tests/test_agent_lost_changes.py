@@ -216,7 +216,7 @@ def test_parallel_agents_keep_the_order_of_captured_changes(app, adapter):
 
             return adapter.fan_out(note, [first, first + 1], deps)
 
-        await asyncio.gather(*map(ask, (1, 3), contexts))
+        await asyncio.gather(*map(ask, (1, 3), contexts, strict=False))
         return [add(0), log, contexts]
 
     first, second = passes(app, body)

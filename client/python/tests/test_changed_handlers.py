@@ -155,7 +155,7 @@ async def test_a_deployment_does_not_reverse_a_timeout(app, change):
             await run.step("before", int)
         try:
             quoted = await asyncio.wait_for(quote(), {"longer": 60, "none": None}.get(now, 2))
-        except asyncio.TimeoutError:
+        except TimeoutError:
             quoted = False
         await run.effect(f"pay-{quoted}", lambda call: paid.append(quoted))
         replay(run)

@@ -215,7 +215,7 @@ def test_a_plain_timeout_ends_its_step_beside_another_branch(app, caxton_server)
         async def use(key, seconds):
             try:
                 return await asyncio.wait_for(run.step(key, asyncio.sleep, seconds, "ok"), 1.5)
-            except asyncio.TimeoutError:
+            except TimeoutError:
                 return "late"
 
         return await asyncio.gather(use("fast", 0), use("slow", 3600))

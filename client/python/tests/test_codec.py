@@ -1,7 +1,7 @@
 import math
 import re
 from dataclasses import dataclass, field
-from datetime import date, datetime, timedelta, timezone
+from datetime import UTC, date, datetime, timedelta
 from decimal import Decimal
 from enum import Enum
 from typing import Any, Generic, Literal, NamedTuple, TypedDict, TypeVar
@@ -31,7 +31,7 @@ class Cash:
 class Tree(Generic[T]):
     value: T
     note: str | None
-    children: "list[Tree[T]]" = field(default_factory=list)
+    children: list[Tree[T]] = field(default_factory=list)
 
 
 class Point(NamedTuple):
@@ -61,7 +61,7 @@ class Model(BaseModel):
         (-math.inf, float, '"-Infinity"'),
         (timedelta(days=2, seconds=10.5), timedelta, '"PT48H10.5S"'),
         (timedelta(minutes=-90), timedelta, '"PT-1H-30M"'),
-        (datetime(2030, 1, 2, tzinfo=timezone.utc), datetime, '"2030-01-02T00:00:00Z"'),
+        (datetime(2030, 1, 2, tzinfo=UTC), datetime, '"2030-01-02T00:00:00Z"'),
         (UUID(int=0), UUID, f'"{UUID(int=0)}"'),
         (Point(1), Point, '{"x":1}'),
         ({"day": date(2030, 1, 2)}, Row | None, '{"day":"2030-01-02"}'),

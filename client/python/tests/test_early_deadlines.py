@@ -69,7 +69,7 @@ async def test_a_deadline_is_held_while_another_step_makes_the_same_call(app, is
                 await is_taken.wait()
             try:
                 await asyncio.wait_for(primary(), 2)
-            except asyncio.TimeoutError:
+            except TimeoutError:
                 await run.effect("fallback", lambda _: paid.append("fallback"))
             if len(tries) == 1:
                 has_paid.set()
@@ -141,7 +141,6 @@ async def test_a_held_deadline_expires_at_last_and_spares_the_steps_timeouts(app
     assert len(tries) == 2
 
 
-@pytest.mark.skipif(not hasattr(asyncio, "timeout"), reason="needs Python 3.11")
 async def test_the_deadlines_of_a_step_keep_no_results_alive(app):
     alive = weakref.WeakSet()
 

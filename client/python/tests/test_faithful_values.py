@@ -4,7 +4,7 @@ import re
 import threading
 from collections import OrderedDict, defaultdict, deque
 from dataclasses import InitVar, dataclass, field, make_dataclass
-from datetime import date, datetime, time, timedelta, timezone
+from datetime import UTC, date, datetime, time, timedelta
 from decimal import Decimal
 from enum import Enum
 from typing import Annotated, Any, Generic, NamedTuple, TypeVar
@@ -152,7 +152,7 @@ LEAVES = [
     (float, st.floats()),
     (Decimal, st.decimals()),
     (time, st.times()),
-    (datetime, st.datetimes(timezones=st.sampled_from([None, timezone.utc, BERLIN]))),
+    (datetime, st.datetimes(timezones=st.sampled_from([None, UTC, BERLIN]))),
     (Price, st.builds(Price, st.integers()) | st.builds(Discount, st.integers(), st.just("a"))),
     (Patch, st.sampled_from([Patch(), Patch(email=None), *ORDERS])),
     *((cls, st.just(cls(by="a"))) for cls in (Approve, Reject, Yes, No)),

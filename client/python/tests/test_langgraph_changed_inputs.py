@@ -235,7 +235,9 @@ def test_a_late_order_may_overtake_recorded_ones_that_differ_only_in_their_id(ap
     async def node(_):
         passes.append(1)
         turns = [asyncio.Event()] * 3
-        paid = await asyncio.gather(*map(handle, ["gold", "silver", "gold"], orders, turns))
+        paid = await asyncio.gather(
+            *map(handle, ["gold", "silver", "gold"], orders, turns, strict=False)
+        )
         interrupt("Close?")
         return {"items": paid}
 
@@ -436,7 +438,7 @@ def test_calls_in_a_fixed_order_keep_their_results_whatever_else_changes(app, wa
         elif way == "capture":
             paying = asyncio.gather(send_traced(uuid.uuid4().hex, orders[0]))
         elif way == "status":
-            paying = asyncio.gather(*map(pay, orders, ["oc"[len(passes) > 1], "c"]))
+            paying = asyncio.gather(*map(pay, orders, ["oc"[len(passes) > 1], "c"], strict=False))
         elif way == "sequence":
             paying = asyncio.create_task(send_all())
         else:

@@ -2,7 +2,6 @@
 
 import asyncio
 import random
-import sys
 import time
 import uuid
 import weakref
@@ -220,7 +219,7 @@ def test_reading_a_nodes_variables_leaves_them_as_they_were(app):
                 is_freed,
                 name,
                 own["name"],
-                own.get("answer", 42 * (sys.version_info >= (3, 13))),
+                own.get("answer", 42),
             ]
         }
 
@@ -241,7 +240,7 @@ def test_a_fixed_order_survives_repeated_items_and_a_random_argument(app, custom
         return await voucher()
 
     async def node(_):
-        seen.append(await asyncio.gather(*map(handle, customers, regions)))
+        seen.append(await asyncio.gather(*map(handle, customers, regions, strict=False)))
         interrupt("Send these?")
 
     approved(app, node)

@@ -186,7 +186,7 @@ class Program:
             await drain()
         elif self.order == "completed":
             delays = [0 if self.passes == 1 else self.rng.random() / 4 for _ in todo]
-            found = asyncio.as_completed([*map(asyncio.sleep, delays, todo)])
+            found = asyncio.as_completed([*map(asyncio.sleep, delays, todo, strict=False)])
             await asyncio.gather(*[asyncio.create_task(handle(await each)) for each in found])
         elif self.order == "pool":
             await asyncio.gather(drain(), drain())

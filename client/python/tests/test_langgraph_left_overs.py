@@ -64,7 +64,7 @@ def test_a_retry_joins_the_subgraphs_that_the_failed_round_has_left_running(app,
         graph = StateGraph(State).add_sequence([*stages(one), *stages(other)])
         return graph.add_edge(START, f"before-{one}").compile()
 
-    graphs = [*map(chain, names[::2], names[1::2])]
+    graphs = [*map(chain, names[::2], names[1::2], strict=False)]
 
     async def node(state):
         calls = [graph.ainvoke({"items": []}) for graph in graphs]

@@ -71,7 +71,7 @@ def test_a_retry_keeps_a_failure_whose_fallback_paid_before_a_restart(app, seed)
     async def charge():
         try:
             await primary()
-        except (EffectFailed, ValueError):
+        except EffectFailed, ValueError:
             await pay("bank")
         if raises:
             raise KeyError("no receipt")
@@ -98,7 +98,7 @@ def test_only_a_later_effect_keeps_a_failure_that_a_task_has_reported(app, faili
         await pay("hold")
         try:
             await primary()
-        except (EffectFailed, ValueError):
+        except EffectFailed, ValueError:
             return False
         return True
 

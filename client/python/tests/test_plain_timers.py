@@ -35,7 +35,7 @@ async def test_a_plain_timeout_holds_in_a_replay_and_consumes_no_signal(app, wor
         ]:
             try:
                 await asyncio.wait_for(wait, 0.5)
-            except asyncio.TimeoutError:
+            except TimeoutError:
                 late.append(name)
         await run.step("send", impatient.handle(run.id).signal, "x", 7)
         finish.set()
@@ -105,7 +105,7 @@ async def test_a_timeout_that_expired_expires_in_a_replay(app, library):
                     await primary()
             else:
                 await asyncio.wait_for(primary(), 0.2)
-        except (TimeoutError, asyncio.TimeoutError):
+        except TimeoutError:
             await run.effect("fallback", lambda call: paid.append("fallback"))
         replay(run)
 
@@ -186,7 +186,7 @@ async def test_a_timeout_keeps_its_outcome_wherever_it_is(app, where):
         async def quote():
             try:
                 return await asyncio.wait_for(run.effect("quote", lambda call: late.wait()), 1)
-            except asyncio.TimeoutError:
+            except TimeoutError:
                 late.set()
 
         async def choose():
@@ -214,7 +214,7 @@ async def test_a_timeout_stays_once_its_fallback_has_run(app):
         try:
             await asyncio.wait_for(run.step("slow", asyncio.Semaphore(len(paid)).acquire), 0.2)
             await run.effect("primary", lambda call: paid.append("primary"))
-        except asyncio.TimeoutError:
+        except TimeoutError:
             await run.step("tool", run.effect, "fallback", lambda call: paid.append("fallback"))
             replay(run)
 
@@ -228,7 +228,7 @@ async def test_a_step_that_reported_a_withdrawn_timeout_is_not_expected_again(ap
     async def retried(run: Run):
         try:
             await asyncio.wait_for(run.step("fetch", asyncio.Semaphore(run.attempt - 1).acquire), 1)
-        except asyncio.TimeoutError as error:
+        except TimeoutError as error:
             await run.step("log", int)
             raise RuntimeError("slow") from error
         return await run.version("v", 1)
@@ -293,7 +293,7 @@ async def test_a_timeout_stays_once_it_has_chosen_a_child(app):
         try:
             await asyncio.wait_for(run.step("slow", asyncio.Semaphore(len(chosen)).acquire), 0.2)
             chosen.append("primary")
-        except asyncio.TimeoutError:
+        except TimeoutError:
             chosen.append("fallback")
         await run.start(chosen[-1], notify)
         assert run.attempt > 1
@@ -309,7 +309,7 @@ async def test_a_wrapped_timeout_gets_its_time_again_despite_a_finally_step(app)
         try:
             slow = run.step("slow", asyncio.Semaphore(run.attempt - 1).acquire)
             return await asyncio.wait_for(slow, 0.5)
-        except asyncio.TimeoutError:
+        except TimeoutError:
             raise RuntimeError("too slow") from None
         finally:
             await run.step("clean", int)

@@ -29,7 +29,7 @@ async def branches(fetch, ask):
         await ask(await fetch(name))
         progress[name] = "done"
 
-    await asyncio.gather(*map(serve, CUSTOMERS, [{}] * 4))
+    await asyncio.gather(*map(serve, CUSTOMERS, [{}] * 4, strict=False))
 
 
 async def pool(fetch, ask):

@@ -34,7 +34,7 @@ def chat_of(request: web.Request) -> str:
 async def field(request: web.Request, name: str, kind: type[T]) -> T:
     try:
         value = (await request.json())[name]
-    except (ValueError, KeyError, TypeError):
+    except ValueError, KeyError, TypeError:
         value = None
     if not isinstance(value, kind):
         raise web.HTTPBadRequest(text=f"Send a JSON object with the {kind.__name__} '{name}'.")

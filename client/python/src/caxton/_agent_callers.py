@@ -13,8 +13,6 @@ from traceback import walk_stack
 from types import CodeType, CoroutineType, FrameType
 from typing import Any
 
-from caxton._engine.blocked import awaited_by
-
 _FRAMEWORKS = {"caxton", "pydantic_ai", "agents", "anyio"}
 _LIBRARIES = {*_FRAMEWORKS, *sys.stdlib_module_names}
 _ENGINE = ("caxton._runtime", "caxton._engine", "caxton._worker")
@@ -95,7 +93,7 @@ def _uses(code: CodeType, name: str) -> set[str]:
     """Returns the attributes of a variable that the code reads, and "" if it passes it on."""
     steps = (each for each in dis.Bytecode(code) if each.opname != "EXTENDED_ARG")
     return {
-        after.argval if after.opname in ("LOAD_ATTR", "LOAD_METHOD") else ""
+        after.argval if after.opname == "LOAD_ATTR" else ""
         for step, after in pairwise(steps)
         if "LOAD_" in step.opname
         and name in (step.argval if isinstance(step.argval, tuple) else [step.argval])
@@ -111,17 +109,6 @@ def _callers() -> Iterator[FrameType]:
     while frame:
         yield frame
         frame = None if frame is last else frame.f_back
-    # Before Python 3.12, wait_for runs its argument in another task.
-    for future in (each for waiter in waiters for each in getattr(waiter, "args", ())):
-        for wake, _ in future._callbacks or () if isinstance(future, asyncio.Future) else ():
-            if isinstance(parent := getattr(wake, "__self__", None), asyncio.Task):
-                yield from _suspended(parent.get_coro())
-
-
-def _suspended(coroutine: object) -> Iterator[FrameType]:
-    if isinstance(coroutine, CoroutineType) and coroutine.cr_frame:
-        yield from _suspended(awaited_by(coroutine))
-        yield coroutine.cr_frame
 
 
 @lru_cache(maxsize=1024)

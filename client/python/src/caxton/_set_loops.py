@@ -18,13 +18,10 @@ async def current_members(task: asyncio.Task[Any] | None) -> list[object]:
         # Only a suspended coroutine shows the iterators of its loops.
         asyncio.get_running_loop().call_soon(members.extend, _members(task.get_coro()))
         await asyncio.sleep(0)
-    # Before Python 3.12, a comprehension holds its iterator twice.
     return list(dict.fromkeys(members))
 
 
 def _members(holder: object) -> Iterator[object]:
-    # Python 3.10 keeps the iterators in the frame.
-    frame = holder.cr_frame if isinstance(holder, CoroutineType) else object()
     for each in gc.get_referents(holder):
         if type(holder) is _SET_ITERATOR:
             if each and (index := len(each) - length_hint(holder) - 1) >= 0:
@@ -32,7 +29,7 @@ def _members(holder: object) -> Iterator[object]:
                 # An object that is hashed by its address may have another state in a replay.
                 if cast(Any, type(member)).__hash__ is not object.__hash__:
                     yield member
-        elif type(each) in (_SET_ITERATOR, enumerate) or each is frame:
+        elif type(each) in (_SET_ITERATOR, enumerate):
             yield from _members(each)
     if isinstance(holder, CoroutineType):
         yield from _members(awaited_by(holder))

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Awaitable, Callable
-from typing import TYPE_CHECKING, Any, Protocol, TypeVar, overload
+from typing import Any, Protocol, TypeVar, Unpack, overload
 
 from caxton._log import log
 from caxton._protocol import Message, pb
@@ -19,9 +19,6 @@ from caxton.function import Function, Handler, TaskOptions
 from caxton.run.run import Run
 from caxton.run.sync import SyncRun
 from caxton.worker import Worker, check_concurrency
-
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
 
 In = TypeVar("In")
 Out = TypeVar("Out")

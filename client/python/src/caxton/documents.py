@@ -170,7 +170,7 @@ class Documents:
         descending: bool = False,
         limit: int | None = None,
         page_size: int = _KEYS_PER_CALL,
-    ) -> AsyncGenerator[Document, None]:
+    ) -> AsyncGenerator[Document]:
         """Yields documents in key order. In both directions, `start <= key < end`."""
         async for stored in self._list(
             limit, page_size, prefix=prefix, start_key=start, end_key=end, descending=descending
@@ -186,7 +186,7 @@ class Documents:
         descending: bool = False,
         limit: int | None = None,
         page_size: int = _KEYS_PER_CALL,
-    ) -> AsyncGenerator[str, None]:
+    ) -> AsyncGenerator[str]:
         """Yields the keys that `scan` would find, without reading their values."""
         bounds = {"prefix": prefix, "start_key": start, "end_key": end, "descending": descending}
         async for stored in self._list(limit, page_size, keys_only=True, **bounds):
@@ -220,7 +220,7 @@ class Documents:
 
     async def _list(
         self, limit: int | None, page_size: int, **fields: object
-    ) -> AsyncGenerator[Message, None]:
+    ) -> AsyncGenerator[Message]:
         if page_size < 1 or (limit is not None and limit < 0):
             raise ValueError("page_size must be positive, and limit must not be negative")
         request = pb.ListDocumentsRequest(**fields)

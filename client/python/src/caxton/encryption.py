@@ -45,7 +45,7 @@ class AesGcmCodec:
         self._ciphers = {id.encode(): list(map(AESGCM, same)) for id, same in parsed.items()}
 
     @classmethod
-    def from_file(cls, file: str | os.PathLike[str]) -> "AesGcmCodec":
+    def from_file(cls, file: str | os.PathLike[str]) -> AesGcmCodec:
         try:
             return cls(Path(file).read_text("utf-8", "replace"))
         except OSError:

@@ -95,7 +95,7 @@ class QuotaExceeded(CaxtonError):
     def transient(self) -> bool:
         return self.reason == "RATE_LIMITED"
 
-    def as_retry(self) -> "RetryAfter":
+    def as_retry(self) -> RetryAfter:
         delay = int(self.details.get("retry_millis", 5000)) / 1000
         return RetryAfter(delay, str(self), charged=False)
 

@@ -7,7 +7,7 @@ import re
 import time
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial
-from typing import TYPE_CHECKING, Any, Generic, TypedDict, TypeVar
+from typing import TYPE_CHECKING, Any, Generic, TypedDict, TypeVar, Unpack
 
 from caxton import _codec, _trace
 from caxton._engine.detours import Detours
@@ -24,8 +24,6 @@ from caxton.run.run import Run
 from caxton.run.sync import SyncRun
 
 if TYPE_CHECKING:
-    from typing_extensions import Unpack
-
     from caxton.app import App
     from caxton.client import Client
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from typing import TypedDict
 
 from caxton._protocol import Message, enum_name, pb
@@ -100,7 +100,7 @@ def _past(filter: RunFilter, name: str) -> int:
     if (time := filter.get(name)) is None:
         return 0
     if isinstance(time, timedelta) and time > timedelta():
-        time = datetime.now(timezone.utc) - time
+        time = datetime.now(UTC) - time
     if not isinstance(time, datetime):
         raise TypeError(f"{name} is {time!r}, but must be a datetime or a positive timedelta")
     return max(1, to_wall(time))

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import AsyncGenerator, AsyncIterator, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Unpack
 
 from caxton._protocol import Message, pb
 from caxton._runtime import blocking, blocking_iter
@@ -14,8 +14,6 @@ from caxton.run_search import RunFilter as RunFilter
 from caxton.run_search import RunSummary, selection, summary
 
 if TYPE_CHECKING:
-    from typing_extensions import Unpack
-
     from caxton.client import Client
 
 
@@ -64,7 +62,7 @@ class Runs:
 
     async def find(
         self, *, newest_first: bool = True, **filter: Unpack[RunFilter]
-    ) -> AsyncGenerator[RunSummary, None]:
+    ) -> AsyncGenerator[RunSummary]:
         """Reads further pages as the caller iterates."""
         request = pb.ListTasksRequest(filter=selection(filter, False), newest_first=newest_first)
         async for page in self._pages(request, "ListTasks"):

@@ -46,7 +46,7 @@ async def delegate(job: str) -> str:
 async def report_errors(request, handler):
     try:
         return await handler(request)
-    except (ToolFailed, EffectFailed):
+    except ToolFailed, EffectFailed:
         return ToolMessage("It failed.", tool_call_id=request.tool_call["id"])
 
 

@@ -69,7 +69,7 @@ class Correspondent:
                 try:
                     await persist(handle.signal, name, value, id=f"{name}:{number}")
                     break
-                except (TaskFinished, NotFound):
+                except TaskFinished, NotFound:
                     # A dead run may be resumed, and a restored parent may start its child again.
                     await asyncio.sleep(0.2)
                     if run.split(".")[0] not in self._batch.running:

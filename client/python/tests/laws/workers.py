@@ -39,7 +39,7 @@ def _java(folder, release, classes):
 
 def _typescript(folder, release, package):
     if not shutil.which("npm"):
-        pytest.skip("The TypeScript SDK needs npm and Node.js 20.")
+        pytest.skip("The TypeScript SDK needs npm and Node.js 26.")
     if not package:
         builds.PROGRAMS["typescript"](release, folder)
     app, installed = folder / "app", folder / "app/node_modules/caxton-sdk"

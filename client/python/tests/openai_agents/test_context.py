@@ -1,7 +1,7 @@
 import asyncio
 import random
 import threading
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from zoneinfo import ZoneInfo
 
 import agents
@@ -158,7 +158,7 @@ class Notes(dict):
 @long
 @pytest.mark.parametrize("kind", [Cart, Slotted])
 def test_a_replay_restores_aliases_slots_and_time_zones(start, kind):
-    times = [datetime(2030, 1, 1, tzinfo=zone) for zone in (timezone.utc, ZoneInfo("Asia/Tokyo"))]
+    times = [datetime(2030, 1, 1, tzinfo=zone) for zone in (UTC, ZoneInfo("Asia/Tokyo"))]
 
     @function_tool
     async def add(ctx: RunContextWrapper):

@@ -69,7 +69,7 @@ def _java(release, folder):
 def _typescript(release, folder):
     build = subprocess.run([ROOT / "bin/lib/typescript.sh", "build"], check=False)
     if build.returncode == 77:
-        pytest.skip("The TypeScript SDK needs npm and Node.js 20.")
+        pytest.skip("The TypeScript SDK needs npm and Node.js 26.")
     build.check_returncode()
     program = TYPESCRIPT / "build/released-program.js"
     if release:

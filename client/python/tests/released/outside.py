@@ -3,7 +3,7 @@
 import asyncio
 import os
 from dataclasses import dataclass
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from enum import Enum
 from uuid import UUID
 
@@ -48,7 +48,7 @@ class Parcel:
 PARCEL = Parcel(
     "Grüße 🙂",
     b"\x00\xff",
-    datetime(2001, 2, 3, 4, 5, 6, 7000, timezone.utc),
+    datetime(2001, 2, 3, 4, 5, 6, 7000, UTC),
     timedelta(seconds=90.5),
     None,
     Size.LARGE,

@@ -27,7 +27,7 @@ def typescript_command(_):
     root = HERE.parents[3]
     build = subprocess.run([root / "bin/lib/typescript.sh", "build"], check=False)
     if build.returncode == 77:
-        pytest.skip("The TypeScript SDK needs npm and Node.js 20.")
+        pytest.skip("The TypeScript SDK needs npm and Node.js 26.")
     build.check_returncode()
     return ["node", root / "client/typescript/build/scenario-program.js"]
 

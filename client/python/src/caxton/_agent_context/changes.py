@@ -32,7 +32,7 @@ class Change(NamedTuple):
     def is_captured(self) -> bool:
         return self.path[0].partition(" @")[0] not in ("context", "")
 
-    def is_among(self, others: list["Change"]) -> bool:
+    def is_among(self, others: list[Change]) -> bool:
         same = [c for c in others if (c.order[0], c.path) == (self.order[0], self.path)]
         if self.is_captured() and all(each.kind == "append" for each in (self, *same)):
             return all(any(item in each.value[2] for each in same) for item in self.value[2])

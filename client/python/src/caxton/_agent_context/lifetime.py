@@ -6,7 +6,6 @@ import gc
 import sys
 import threading
 import types
-from collections.abc import Iterator
 from contextvars import Context, ContextVar
 from functools import cache
 from inspect import getattr_static
@@ -172,15 +171,17 @@ def _uses(code: types.CodeType) -> list[tuple[tuple[str, ...], str]]:
     paths: dict[object, tuple[str, ...]] = {}
     read: set[tuple[str, ...]] = set()
     op = name = ""
-    for each, start in _with_starts(code):
+    for each in dis.get_instructions(code):
+        # The instructions of one expression start at the same line and column.
+        start = each.positions and each.positions[::2]
         last, key, op = op, name, each.opname
-        # Since Python 3.13, one instruction can load two variables.
+        # One instruction can load two variables.
         name = str(each.argval[-1] if "FAST_LOAD" in op or "BORROW_LOAD" in op else each.argval)
         if op in ("LOAD_GLOBAL", "LOAD_DEREF") and each.argval not in code.co_cellvars:
             paths[start] = (each.argval,)
         elif start not in paths:
             continue
-        elif op in ("LOAD_ATTR", "LOAD_METHOD"):
+        elif op == "LOAD_ATTR":
             paths[start] += (each.argval,)
         elif op.startswith(("CALL", "BINARY", "STORE_SUBSCR")):
             path = paths.pop(start)
@@ -196,20 +197,3 @@ def _uses(code: types.CodeType) -> list[tuple[tuple[str, ...], str]]:
     # An inner function may be a tool, whose stores a replay does not repeat.
     inner = (use for each in code.co_consts if type(each) is types.CodeType for use in _uses(each))
     return uses + [each for each in inner if each[1] == "set"]
-
-
-def _with_starts(code: types.CodeType) -> Iterator[tuple[dis.Instruction, object]]:
-    """Pairs each instruction with the place where its expression starts."""
-    if sys.version_info >= (3, 11):
-        yield from ((i, i.positions and i.positions[::2]) for i in dis.get_instructions(code))
-        return
-    # Python 3.10 has no columns, so this follows which instruction pushed each operand.
-    stack, jumps = [-1], dict[int, list[int]]()
-    for each in dis.get_instructions(code):
-        size = len(before := jumps.get(each.offset, stack))
-        grown = before + [each.offset] * code.co_stacksize
-        if each.opcode in (*dis.hasjrel, *dis.hasjabs):
-            jumps[each.argval] = grown[: size + dis.stack_effect(each.opcode, each.arg, jump=True)]
-        stack = grown[: size + dis.stack_effect(each.opcode, each.arg, jump=False)]
-        operand = {"STORE_SUBSCR": before[-2:-1], "LOAD_METHOD": before[-1:]}
-        yield each, tuple(operand.get(each.opname, stack[-1:]))

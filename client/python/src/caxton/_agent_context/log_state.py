@@ -139,7 +139,7 @@ class LogState:
                     if key.isdigit()
                     else getattr(value, key)
                 )
-            except (AttributeError, LookupError, TypeError, ValueError):
+            except AttributeError, LookupError, TypeError, ValueError:
                 return object()
         return object() if value is None or isinstance(value, tuple | frozenset) else value
 

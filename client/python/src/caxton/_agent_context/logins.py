@@ -69,7 +69,7 @@ class Login:
         self._before = self._fields()
         self._with_token: set[str] = set()
 
-    def halves(self, path: Path, changes: list[Change], first: "Login") -> Iterator[list[str]]:
+    def halves(self, path: Path, changes: list[Change], first: Login) -> Iterator[list[str]]:
         """Yields the fields that a replay may get wrong. `first` is from the pass's first call."""
         if not (changed := self._changed()):
             return

@@ -125,7 +125,11 @@ class Objects:
         items = [
             self._patched(*next(before), each, (*path, str(n))) for n, each in enumerate(new[2])
         ]
-        return current if fits and all(map(is_, items, current)) else tuple.__new__(cls, items)
+        return (
+            current
+            if fits and all(map(is_, items, current, strict=False))
+            else tuple.__new__(cls, items)
+        )
 
     def _fill(self, target: Any, old: Any, tree: Any, path: Path) -> None:
         """Changes `target` in place, because other code may refer to it."""

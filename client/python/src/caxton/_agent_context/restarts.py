@@ -27,7 +27,7 @@ class Earlier:
     nested: list[Change] = field(default_factory=list)
     index: tuple[dict[str, Any], dict[str, Any]] | None = None
 
-    def of(self, key: str) -> "Earlier":
+    def of(self, key: str) -> Earlier:
         drafts, nested = self.index or ({}, {})
         return Earlier(key, sorted(drafts.get(key, {}).values()), nested.get(key, []), self.index)
 

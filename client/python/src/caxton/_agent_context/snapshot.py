@@ -15,7 +15,7 @@ def own_dict(value: object) -> Any:
     """Bypasses `__getattr__`, which may raise anything."""
     try:
         return object.__getattribute__(value, "__dict__")
-    except (AttributeError, TypeError):
+    except AttributeError, TypeError:
         return None
 
 
@@ -91,9 +91,9 @@ class Snapshot:
         try:
             return (
                 list(map(len, self._views)) == self._sizes
-                and all(map(is_, chain.from_iterable(self._views), self._items))
+                and all(map(is_, chain.from_iterable(self._views), self._items, strict=False))
                 and len(slots) == len(self._slots)
-                and all(map(is_, slots, self._slots))
+                and all(map(is_, slots, self._slots, strict=False))
                 and all(check() for check in self.checks)
             )
         except RuntimeError:  # A thread has resized a part.

@@ -75,7 +75,7 @@ def reaches(work: object, is_data: Callable[[Any], bool]) -> bool:
         if _is_wrapper(cls):
             try:
                 each.__class__ = _observed(each.__class__)
-            except (AttributeError, TypeError):
+            except AttributeError, TypeError:
                 return True
         elif cls is types.FunctionType:
             found += each.__closure__, each.__defaults__, each.__kwdefaults__

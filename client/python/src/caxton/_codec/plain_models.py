@@ -1,7 +1,7 @@
 """Writes the Pydantic models that are certain to be read back unchanged, without reading them."""
 
 import math
-from datetime import date, datetime, timezone
+from datetime import UTC, date, datetime
 from typing import Any
 from uuid import UUID
 
@@ -51,7 +51,7 @@ def _is_plain(value: Any, schema: Any, incomplete: list[Any]) -> bool:
         case "float":
             return cls is float and math.isfinite(value)
         case "datetime":
-            return cls is datetime and (value.tzinfo is None or value.tzinfo is timezone.utc)
+            return cls is datetime and (value.tzinfo is None or value.tzinfo is UTC)
         case "literal":
             return cls is str and any(type(e) is str and e == value for e in schema["expected"])
         case "list" if cls is list and "items_schema" in schema:

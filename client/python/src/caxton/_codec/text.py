@@ -33,9 +33,8 @@ def _read_duration(text: str) -> timedelta:
 
 
 def _normalize(text: str) -> str:
-    """Python 3.10 parses neither "Z" nor Java's nanoseconds and zone names."""
-    text = text.partition("[")[0].replace("Z", "+00:00")
-    return re.sub(r"\.\d+", lambda fraction: fraction[0].ljust(7, "0")[:7], text)
+    """Python does not parse the name of a zone, which Java appends."""
+    return text.partition("[")[0]
 
 
 def _write_datetime(value: datetime) -> str:

@@ -126,7 +126,7 @@ def _digest(call: tuple[Any, ...]) -> int:
         return 0
     try:
         parts = list(islice(_parts(call), _PARTS_MAX))
-    except (TypeError, RuntimeError):
+    except TypeError, RuntimeError:
         return 0
     # The high byte is the function's name, which a deployment may change.
     name, rest = (zlib.crc32(ascii(each).encode()) for each in (parts[0], parts))

@@ -31,10 +31,7 @@ _SETTLING_SECONDS_MAX = 0.25
 
 
 class ThreadWatch:
-    """A profile function that reports when the calling thread next waits or ends.
-
-    Reading other threads' frames instead can deadlock Python 3.11.
-    """
+    """A profile function that reports when the calling thread next waits or ends."""
 
     def __init__(self, until: float, on_wait: Callable[[], None]) -> None:
         self._until, self._on_wait = until, on_wait
@@ -115,7 +112,7 @@ def waits_only_for(task: Any, own: set[object]) -> bool:
 
 
 def awaited_by(coroutine: Any) -> Any:
-    """Python 3.11 reads `cr_await` of a running coroutine from an invalid stack, and may crash."""
+    """`cr_await` is valid only while the coroutine is suspended."""
     return None if coroutine.cr_running else coroutine.cr_await
 
 

@@ -32,7 +32,7 @@ _LAST_WAIT_SECONDS = 0.01
 
 
 @cache
-def watch_completions(calling_invocation: Callable[[], "Invocation | None"]) -> None:
+def watch_completions(calling_invocation: Callable[[], Invocation | None]) -> None:
     plain = vars(_base)["_yield_finished_futures"]
 
     def yield_finished(finished: list[Any], waiter: Any, ref_collect: Any) -> Any:
@@ -127,7 +127,7 @@ class _Deadline:
     # The key of its timeout, and how many jobs were left then, or 0.
     _key, _recorded = "", 0
 
-    def __init__(self, live: "Invocation", end: float, left: set[Any]) -> None:
+    def __init__(self, live: Invocation, end: float, left: set[Any]) -> None:
         """`as_completed` removes each future from `left` as it yields it."""
         self._live, self.end, self._left, self._total = live, end, left, len(left)
         self._space, self._after = live.key_space(), places.place.get().after

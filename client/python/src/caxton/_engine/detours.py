@@ -36,8 +36,6 @@ from caxton._runtime.lazy import lazy
 from caxton.errors import HandlerExit, OperationFailed, RetryAfter
 
 _PREFIX = "caxton-timer-"
-# They are one class only since Python 3.11.
-_TIMEOUTS = (TimeoutError, asyncio.TimeoutError, futures.TimeoutError)
 
 # Beyond these limits, timers share entries: see Ticks.
 _CHAIN_MAX = 16
@@ -219,7 +217,7 @@ class Detours:
         first = unwrap(error)
         causes = (first, first.__cause__ or first.__context__)
         gave_up = not isinstance(first, RetryAfter | OperationFailed)
-        timed_out = gave_up and any(isinstance(each, _TIMEOUTS) for each in causes)
+        timed_out = gave_up and any(isinstance(each, TimeoutError) for each in causes)
         with live.lock:
             if gave_up and not timed_out and not scope.queue.missing():
                 for join in self._joins[self._followed :]:

@@ -237,7 +237,7 @@ class HandlerTimeouts:
         if not (awaited and wait.identity):
             return not (awaited or wait.identity)
         # A wait that came before that timeout cannot need an outcome that came after it.
-        is_same = any(map(operator.eq, awaited, wait.identity))
+        is_same = any(map(operator.eq, awaited, wait.identity, strict=False))
         return is_same or self._needs_later_outcome(wait)
 
     def _needs_later_outcome(self, wait: _Wait) -> bool:

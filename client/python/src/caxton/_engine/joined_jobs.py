@@ -41,7 +41,7 @@ class JoinedJob:
     rank = math.inf
     future: Callable[[], Future[Any] | None] | None = None
 
-    def __init__(self, name: str, number: int, jobs: "JoinedJobs") -> None:
+    def __init__(self, name: str, number: int, jobs: JoinedJobs) -> None:
         # The future or thread may outlive the run.
         self.name, self.number, self._jobs = name, number, weakref.ref(jobs)
         self._submitted = time.monotonic()

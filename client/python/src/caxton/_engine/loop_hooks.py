@@ -182,8 +182,7 @@ gc.callbacks.append(_note_collection)
 
 
 def _create_task(loop: Any, plain: Any, coro: Any, **options: Any) -> Any:
-    # A finalizer's task belongs to no run. Before Python 3.12, a collection can also interrupt
-    # ContextVar.set, and setting another variable then corrupts memory.
+    # A finalizer's task belongs to no run.
     if _collecting_thread == threading.get_ident():
         return Context().run(plain, coro, **options)
     if not (activity := current_activity.get()):

@@ -59,7 +59,7 @@ class _Overdue(NamedTuple):
     expired: float
 
     @staticmethod
-    def of(wait: Wait) -> "_Overdue":
+    def of(wait: Wait) -> _Overdue:
         start = wait.start(wait.depth)
         begun, expired = round(wait.begun - start, 3), round(wait.expired - start, 3)
         return _Overdue(wait.expiries, sorted(wait.sites), wait.depth, begun, expired)

@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass, field
-from itertools import dropwhile, islice, takewhile
+from itertools import dropwhile, takewhile
 from traceback import walk_stack
 from types import FrameType, MappingProxyType
 from typing import Any, NamedTuple
@@ -20,7 +20,7 @@ from caxton._engine.branches import Branch
 from caxton._engine.variables import Variable, callers_variables
 
 _LIBRARIES = {"asyncio", "concurrent", "anyio", "caxton", "langgraph", "langchain_core"}
-_PATH_MAX, _WAIT_FOR_FRAMES = 16, 6
+_PATH_MAX = 16
 
 
 @dataclass(eq=False)
@@ -98,25 +98,18 @@ def fork(function: str, site: int) -> Place:
     path, started, variables = here.path, here.started, here.variables
     if branch:
         variables = callers_variables(variables)
-        if not _is_in_wait_for():
-            number, earlier_site, batch = started.get(function, (0, site, []))
-            # A finished batch of tasks may be skipped next time, so it must not shift this one.
-            has_ended = earlier_site != site and batch[-1].has_ended()
-            if has_ended and not any(each.has_called for each in batch):
-                number, batch = 0, []
-            batch.append(branch)
-            path = (*path, (function, number))[-_PATH_MAX:]
-            started = {**started, function: (number + 1, site, batch)}
+        number, earlier_site, batch = started.get(function, (0, site, []))
+        # A finished batch of tasks may be skipped next time, so it must not shift this one.
+        has_ended = earlier_site != site and batch[-1].has_ended()
+        if has_ended and not any(each.has_called for each in batch):
+            number, batch = 0, []
+        batch.append(branch)
+        path = (*path, (function, number))[-_PATH_MAX:]
+        started = {**started, function: (number + 1, site, batch)}
         branch.path = path
     new = Place(after, enclosing=here.enclosing, branch=branch, path=path, variables=variables)
     place.set(new._replace(deferred=here.deferred) if here.deferred else new)
     return here._replace(tasks=here.tasks + 1, started=started)
-
-
-def _is_in_wait_for() -> bool:
-    """Before Python 3.12 it starts a task, which only continues the work of its caller."""
-    frames = islice(walk_stack(sys._getframe(2)), _WAIT_FOR_FRAMES)
-    return any(frame.f_code is asyncio.wait_for.__code__ for frame, _ in frames)
 
 
 def fork_thread() -> Place:

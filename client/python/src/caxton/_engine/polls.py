@@ -45,7 +45,7 @@ class _Series:
 
 @dataclass
 class _Job:
-    polls: "weakref.ref[Polls]"
+    polls: weakref.ref[Polls]
     name: str
     # The checksums of the lines that asked in earlier passes.
     lines: list[str]

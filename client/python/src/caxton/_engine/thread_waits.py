@@ -1,7 +1,6 @@
 """Reads from another thread's stack what that thread is waiting for."""
 
 import dis
-import gc
 import sys
 import threading
 from collections.abc import Collection
@@ -103,16 +102,7 @@ def _join_frame(top: FrameType) -> FrameType | None:
 
 
 def _top_frame(thread: int) -> FrameType | None:
-    if thread == threading.get_ident():
-        return None
-    # Python 3.11 can deadlock if a garbage collection begins during this call.
-    if collects := sys.version_info[:2] == (3, 11) and gc.isenabled():
-        gc.disable()
-    try:
-        return sys._current_frames().get(thread)
-    finally:
-        if collects:
-            gc.enable()
+    return None if thread == threading.get_ident() else sys._current_frames().get(thread)
 
 
 def _module(frame: FrameType) -> str:

@@ -13,11 +13,11 @@ from caxton.errors import FinalFailure, HandlerExit
 if TYPE_CHECKING:
     from caxton._engine.invocation import Invocation
 
-_running: ContextVar[tuple["TimedTool", ...]] = ContextVar("caxton_timed_tools", default=())
+_running: ContextVar[tuple[TimedTool, ...]] = ContextVar("caxton_timed_tools", default=())
 
 
 class TimedTool:
-    def __init__(self, live: "Invocation", key: str) -> None:
+    def __init__(self, live: Invocation, key: str) -> None:
         self._live, self._key = live, live.key_space().prefix + key
         # A replay skips the code that has read a key, so the fact is recorded.
         self._marker = f"caxton-acts-{hashlib.sha256(self._key.encode()).hexdigest()[:16]}"

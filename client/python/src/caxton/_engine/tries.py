@@ -159,8 +159,7 @@ class Tries:
 
 
 def _may_be_cancelled() -> bool:
-    # Python 3.10 cannot tell.
-    return not is_blocking() and getattr(asyncio.current_task(), "cancelling", lambda: 1)() > 0
+    return not is_blocking() and ((task := asyncio.current_task()) is None or task.cancelling() > 0)
 
 
 def _guarded_state(live: Invocation, operation: Operation) -> str:

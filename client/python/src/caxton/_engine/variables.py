@@ -12,8 +12,6 @@ from caxton._engine.blocked import awaited_by
 
 _LIBRARIES = {*sys.stdlib_module_names, "anyio", "caxton", "deepagents", "langsmith", "pydantic"}
 _ID_FIELDS = ("id", "key", "name", "email")
-# The references of the frame, of a variable and of getrefcount. The user or a debugger has none.
-_UNSHARED = 3
 _VARIABLES_MAX, _TEXT_MAX, _FIELDS_MAX, _NUMBER_MAX = 16, 200, 100, 10**30
 
 
@@ -49,20 +47,9 @@ def is_library(frame: FrameType) -> bool:
 def _variables(frame: FrameType) -> Iterator[Variable]:
     if not is_library(frame) and (code := frame.f_code).co_flags & CO_OPTIMIZED:
         arguments = code.co_varnames[: code.co_argcount + code.co_kwonlyargcount]
-        for name, value in _locals(frame):
+        for name, value in [*frame.f_locals.items()]:
             for field, plain in _plain_values(name, value):
                 yield Variable(field, plain, name in arguments)
-
-
-def _locals(frame: FrameType) -> list[tuple[str, Any]]:
-    variables = frame.f_locals
-    found = [*variables.items()]
-    # Before Python 3.13 the frame keeps this copy, which would keep deleted objects alive.
-    if sys.version_info < (3, 13) and sys.getrefcount(variables) == _UNSHARED:
-        code = frame.f_code
-        for name in (*code.co_varnames, *code.co_cellvars, *code.co_freevars):
-            variables.pop(name, None)
-    return found
 
 
 def _plain_values(name: str, value: Any) -> Iterator[tuple[str, str | int]]:

@@ -82,7 +82,7 @@ def _values(error: BaseException) -> dict[str, Any]:
 
 
 def _native(cls: Any) -> Any:
-    while cls.__module__ not in ("builtins", "exceptiongroup"):
+    while cls.__module__ != "builtins":
         cls = cls.__base__
     return cls
 

@@ -38,8 +38,7 @@ def message_of(error: BaseException) -> str:
 
 
 def members_of(error: BaseException) -> tuple[BaseException, ...]:
-    # Python 3.10 has exception groups only as a backport.
-    return tuple(get(error, "exceptions") or ()) if is_a(error, "BaseExceptionGroup") else ()
+    return error.exceptions if isinstance(error, BaseExceptionGroup) else ()
 
 
 def is_a(value: object, pattern: str) -> bool:

@@ -16,7 +16,7 @@ T = TypeVar("T")
 worker_loop: ContextVar[asyncio.AbstractEventLoop | None] = ContextVar("caxton_loop", default=None)
 
 # A loop refers to its tasks only weakly.
-_running: set["Job[Any]"] = set()
+_running: set[Job[Any]] = set()
 
 
 class Job(Promise[T]):
@@ -33,7 +33,7 @@ class Job(Promise[T]):
 
     def _start(
         self, work: Awaitable[T], loop: asyncio.AbstractEventLoop, context: Context
-    ) -> "Job[T]":
+    ) -> Job[T]:
         def create() -> None:
             _running.add(self)
             self._task = context.run(loop.create_task, self._run(work))

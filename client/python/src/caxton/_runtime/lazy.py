@@ -7,7 +7,7 @@ T = TypeVar("T")
 
 
 class lazy(Generic[T]):
-    """Before Python 3.12, cached_property takes a global lock, which a fork can leave locked."""
+    """Unlike cached_property, it gives threads that race the same value."""
 
     def __init__(self, compute: Callable[[Any], T]) -> None:
         self._compute = compute

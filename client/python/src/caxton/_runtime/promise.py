@@ -81,7 +81,7 @@ class Promise(Generic[T]):
                 timer.cancel()
         return self.done
 
-    async def wait_or(self, *others: "Promise[Any]", seconds: float | None = None) -> bool:
+    async def wait_or(self, *others: Promise[Any], seconds: float | None = None) -> bool:
         """Like `wait`, but also returns when one of the others has an outcome."""
         first: Promise[None] = Promise()
         wake = partial(first.set, None)

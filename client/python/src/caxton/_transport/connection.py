@@ -33,7 +33,7 @@ class Call:
 
     def __init__(
         self,
-        connection: "Connection",
+        connection: Connection,
         id: int,
         on_message: Callable[[bytes], None],
         on_end: Callable[[CaxtonError | None], None],

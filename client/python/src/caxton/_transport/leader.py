@@ -218,7 +218,7 @@ class LeaderFinder:
                 ssl=context,
             )
             _, channel = await asyncio.wait_for(connecting, seconds)
-        except (OSError, ValueError, asyncio.TimeoutError) as error:
+        except (TimeoutError, OSError, ValueError) as error:
             code = 0 if isinstance(error, ssl.SSLError) else getattr(error, "errno", 0) or 0
             problem = os.strerror(code) if code > 0 else str(error) or type(error).__name__
             raise Unavailable(f"{address}: {problem}") from None

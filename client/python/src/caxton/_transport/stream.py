@@ -55,13 +55,13 @@ class Stream:
         self._end = self._end or error or StopAsyncIteration()
         self._changed.set(None)
 
-    def __enter__(self) -> "Stream":
+    def __enter__(self) -> Stream:
         return self
 
     def __exit__(self, *_: object) -> None:
         self.close()
 
-    def __aiter__(self) -> "Stream":
+    def __aiter__(self) -> Stream:
         return self
 
     async def __anext__(self) -> Message:

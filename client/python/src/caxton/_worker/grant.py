@@ -93,7 +93,7 @@ class HeldGrant:
                 await self._lease.call("Commit", commit)
             else:
                 await self._lease.item("CompleteTasks", "completions", completion)
-        except (LeaseLost, TaskFinished):
+        except LeaseLost, TaskFinished:
             raise
         except InvalidArgument as error:
             await self.fail(FinalFailure(f"the result was rejected: {error}"))

@@ -136,7 +136,7 @@ class AgentLease:
                     # The cluster counts from a later moment, so it never ends the lease earlier.
                     self._expiry[0] = sent + result.renewed.lease_millis / 1000
                     self.on_renewed(result.renewed)
-        except asyncio.TimeoutError:
+        except TimeoutError:
             self.end(LeaseLost("the lease could not be renewed in time", "AGENT_LOST"))
         except CaxtonError as error:
             self.end(error)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import AsyncIterator, Awaitable, Callable
-from typing import TYPE_CHECKING, Any, Generic, TypeVar, get_args, get_origin, overload
+from typing import TYPE_CHECKING, Any, Generic, TypeVar, Unpack, get_args, get_origin, overload
 
 from caxton._codec import hints
 from caxton._protocol import Message
@@ -19,8 +19,6 @@ from caxton.run.run import Run
 from caxton.run.sync import SyncRun
 
 if TYPE_CHECKING:
-    from typing_extensions import Unpack
-
     from caxton.app import App
 
 S = TypeVar("S")

@@ -33,7 +33,7 @@ def _matches(value: Any, wanted: Any) -> bool:
         case dict():
             return isinstance(value, dict) and has_fields(value, wanted)
         case list() | tuple() if isinstance(value, list | tuple):
-            return len(value) == len(wanted) and all(map(_matches, value, wanted))
+            return len(value) == len(wanted) and all(map(_matches, value, wanted, strict=False))
     return bool(value == wanted)
 
 

@@ -92,7 +92,7 @@ async def _decide(
 def _edited(call: Any, note: str) -> Any:
     try:
         edited = call["args"] | (changes := json.loads(note))
-    except (ValueError, TypeError):
+    except ValueError, TypeError:
         raise ValueError("edit needs a JSON object of the changed arguments as the note") from None
     # A misspelt name would be ignored, and leave the original value in force.
     if (unknown := changes.keys() - call["args"].keys()) and edited != changes:

@@ -29,7 +29,7 @@ async def ask_person(run: Run, interrupt: Interrupt[Any], **options: Any) -> Any
     value = to_jsonable_python(interrupt.value, fallback=str, bytes_mode="base64")
     try:
         plain = _ANY.dump_python(interrupt.value, warnings=False)
-    except (TypeError, ValueError):  # A set of models would become one of dictionaries.
+    except TypeError, ValueError:  # A set of models would become one of dictionaries.
         plain = interrupt.value
     value = _with_sorted_sets(value, plain)
     schema = interrupt.response_schema
@@ -61,8 +61,8 @@ def _with_sorted_sets(encoded: Any, plain: Any) -> Any:
         are_numbers = all(isinstance(each, int | float) for each in encoded)
         return sorted(encoded) if are_numbers else sorted(encoded, key=json.dumps)
     if isinstance(plain, list | tuple) and isinstance(encoded, list) and len(plain) == len(encoded):
-        return [*map(_with_sorted_sets, encoded, plain)]
+        return [*map(_with_sorted_sets, encoded, plain, strict=False)]
     if isinstance(plain, dict) and isinstance(encoded, dict) and len(plain) == len(encoded):
-        values = map(_with_sorted_sets, encoded.values(), plain.values())
+        values = map(_with_sorted_sets, encoded.values(), plain.values(), strict=False)
         return dict(zip(encoded, values, strict=True))
     return encoded

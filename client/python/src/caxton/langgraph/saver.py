@@ -172,7 +172,7 @@ class CaxtonSaver(BaseCheckpointSaver[str]):
         filter: dict[str, Any] | None = None,
         before: RunnableConfig | None = None,
         limit: int | None = None,
-    ) -> AsyncGenerator[CheckpointTuple, None]:
+    ) -> AsyncGenerator[CheckpointTuple]:
         if limit is not None and limit <= 0:
             return
         count = 0

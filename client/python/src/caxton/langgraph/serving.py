@@ -115,7 +115,7 @@ def serve_graph(
         except (GraphRecursionError, EmptyInputError) as error:
             # A retry would give a looping graph its whole recursion limit again.
             raise FinalFailure(f"{type(error).__name__}: {error}") from error
-        except (CaxtonError, FinalFailure, RetryAfter):
+        except CaxtonError, FinalFailure, RetryAfter:
             raise
         except Exception as error:
             # LangChain is optional, so its middleware's errors cannot be imported.

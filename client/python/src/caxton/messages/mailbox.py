@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import threading
 import uuid
-from typing import TYPE_CHECKING
+from typing import Unpack
 
 from caxton import _protocol
 from caxton._protocol import pb
@@ -16,9 +16,6 @@ from caxton.errors import LeaseLost
 from caxton.messages.inbox import Inbox, message_id
 from caxton.messages.message import Message, load_message
 from caxton.messages.sending import SendOptions, in_conversations, new_message
-
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
 
 _LEASE_SECONDS = 60
 

@@ -156,7 +156,7 @@ async def _within_timeout(
     work = asyncio.ensure_future(tool.on_invoke_tool(context, arguments))
     try:
         return await asyncio.wait_for(work, seconds)
-    except asyncio.TimeoutError as cause:
+    except TimeoutError as cause:
         if not work.cancelled():  # The tool itself has raised it.
             return work.result()
         error = agents.ToolTimeoutError(tool.name, seconds)

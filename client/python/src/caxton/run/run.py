@@ -6,7 +6,7 @@ import secrets
 from collections.abc import Awaitable, Callable, Coroutine, Sequence
 from datetime import datetime
 from random import Random
-from typing import TYPE_CHECKING, Any, TypeVar, overload
+from typing import TYPE_CHECKING, Any, TypeVar, Unpack, overload
 from uuid import UUID, uuid4
 
 from caxton._engine import markers, spans, steps, waits
@@ -37,8 +37,6 @@ from caxton.run.questions import (
 )
 
 if TYPE_CHECKING:
-    from typing_extensions import Unpack
-
     from caxton.function import Function
     from caxton.run.sync import SyncRun
 

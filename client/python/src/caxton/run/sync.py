@@ -4,16 +4,13 @@ from __future__ import annotations
 
 import functools
 from collections.abc import Awaitable, Callable
-from typing import TYPE_CHECKING, Any, Concatenate, ParamSpec, TypeVar
+from typing import Any, Concatenate, ParamSpec, TypeVar, Unpack
 
 from caxton._runtime import run_sync
 from caxton.run.context import RunContext
 from caxton.run.options import EffectOptions, StepOptions
 from caxton.run.pending import Pending, SyncPending
 from caxton.run.run import Run
-
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
 
 P = ParamSpec("P")
 T = TypeVar("T")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Awaitable, Callable, Mapping, Sequence
-from typing import TYPE_CHECKING, Any, Generic, TypeVar, overload
+from typing import Any, Generic, TypeVar, Unpack, overload
 
 from caxton._runtime import blocking, spawn_thread
 from caxton._time import Duration, limit
@@ -18,9 +18,6 @@ from caxton.stateful.replica import Replica
 from caxton.stateful.state_type import StateType
 from caxton.stateful.turn import Turn
 from caxton.worker import Worker
-
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
 
 S = TypeVar("S")
 In = TypeVar("In")

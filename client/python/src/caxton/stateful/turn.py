@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from copy import deepcopy
-from typing import TYPE_CHECKING, Any, Generic, TypeVar
+from typing import Any, Generic, TypeVar, Unpack
 
 from caxton import _protocol
 from caxton._engine.invocation import Invocation
@@ -14,9 +14,6 @@ from caxton.function import Function
 from caxton.messages.message import Message
 from caxton.messages.sending import SendOptions, new_message
 from caxton.stateful.state_type import StateType
-
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
 
 S = TypeVar("S")
 In = TypeVar("In")

@@ -61,7 +61,7 @@ def _await_address(process: subprocess.Popen[bytes], log: Path) -> str:
         output += chunk
         try:
             return str(json.loads(output)["admin_address"])
-        except (ValueError, KeyError):
+        except ValueError, KeyError:
             continue
     printed = (output + log.read_bytes()).decode(errors="replace")
     raise RuntimeError(f"'caxton dev --test-mode' did not start. It printed:\n{printed}")

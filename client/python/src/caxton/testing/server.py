@@ -8,7 +8,7 @@ import warnings
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from http.client import HTTPException
 from typing import Any, TypeVar
 
@@ -146,4 +146,4 @@ def _millis(duration: timedelta | float) -> int:
 
 
 def _time(response: dict[str, Any]) -> datetime:
-    return datetime.fromtimestamp(int(response["wall_millis"]) / 1000, timezone.utc)
+    return datetime.fromtimestamp(int(response["wall_millis"]) / 1000, UTC)

@@ -3,7 +3,6 @@
 import ast
 import linecache
 import sys
-import threading
 from collections.abc import Iterator
 from functools import lru_cache
 from inspect import getattr_static
@@ -29,7 +28,6 @@ _PRIVATE_CALLS = {
     *("get", "close", "aclose"),
     *("current_run", "effect", "call", "say", "sleep"),
 }
-_parsing, _PARSES_MAX = threading.RLock(), 100
 
 
 def may_have_shared(error: BaseException) -> bool:
@@ -174,16 +172,10 @@ def _shares(code: CodeType, line: int) -> bool:
 @lru_cache(16)
 def _parse(file: str) -> ast.Module | None:
     source = "".join(linecache.getlines(file))
-    # Python 3.11 raises SystemError if another thread parses, as it does to print a traceback.
-    for _ in range(_PARSES_MAX):
-        try:
-            with _parsing:
-                return ast.parse(source) if source else None
-        except SyntaxError:
-            break
-        except SystemError:
-            continue
-    return None
+    try:
+        return ast.parse(source) if source else None
+    except SyntaxError:
+        return None
 
 
 def _nodes(node: ast.AST) -> Iterator[ast.AST]:

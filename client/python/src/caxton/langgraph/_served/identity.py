@@ -27,7 +27,7 @@ _TEXT_MAX, ITEMS_MAX = 1000, 100
 def fingerprint(*parts: object) -> str:
     try:
         return digest(canonical(parts).encode())
-    except (ValueError, RecursionError):  # A task's argument can be any object.
+    except ValueError, RecursionError:  # A task's argument can be any object.
         return ""
 
 

@@ -71,7 +71,7 @@ def _item_names(code: CodeType, line: int) -> set[str]:
     for each in dis.get_instructions(code):
         kinds = [part for part in each.opname.split("_") if part in ("LOAD", "STORE")]
         if "FAST" in each.opname or "DEREF" in each.opname:
-            # Since Python 3.13, one instruction can access two variables.
+            # One instruction can access two variables.
             names = each.argval if isinstance(each.argval, tuple) else [each.argval]
             for kind, name in zip(kinds, names, strict=False):
                 if in_target := in_target and kind == "STORE":

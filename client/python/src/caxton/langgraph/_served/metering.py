@@ -37,7 +37,7 @@ _TOKENS = {
     "output_tokens": ("output_tokens", "completion_tokens"),
 }
 
-_meter: ContextVar["_Meter | None"] = ContextVar("caxton_meter")
+_meter: ContextVar[_Meter | None] = ContextVar("caxton_meter")
 
 
 def _calling_context() -> Context:

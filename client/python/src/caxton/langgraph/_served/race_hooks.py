@@ -98,15 +98,15 @@ def _as_completed(plain: Any, fs: Any, **options: Any) -> Any:
 
 
 class _Completions:
-    """As in Python 3.13, `for` yields awaitable results, and `async for` the members."""
+    """As in asyncio, `for` yields awaitable results, and `async for` the members."""
 
     def __init__(self, arrivals: Iterator[Awaitable[Any]], order: _Order) -> None:
         self._arrivals, self._order, self._lock = arrivals, order, asyncio.Lock()
 
-    def __iter__(self) -> "_Completions":
+    def __iter__(self) -> _Completions:
         return self
 
-    def __aiter__(self) -> "_Completions":
+    def __aiter__(self) -> _Completions:
         return self
 
     def __next__(self) -> Awaitable[Any]:

@@ -27,7 +27,7 @@ class NodeKeys:
     def __call__(self) -> KeySpace | None:
         try:
             runtime = get_runtime()
-        except (RuntimeError, KeyError):
+        except RuntimeError, KeyError:
             return None  # The caller is not in a node.
         if runtime is None or (info := runtime.execution_info) is None:
             return None
@@ -82,7 +82,9 @@ class ReleasedTurn:
     async def _resume(self, interrupts: Sequence[Interrupt[Any]]) -> Command[Any]:
         by_id = {each.id: each for each in interrupts}
         scopes = [self.run.scope(self._key(each)) for each in by_id.values()]
-        answers = await asyncio.gather(*map(self.on_interrupt, scopes, by_id.values()))
+        answers = await asyncio.gather(
+            *map(self.on_interrupt, scopes, by_id.values(), strict=False)
+        )
         await asyncio.gather(*(scope.now("delivered") for scope in scopes))
         return Command(resume=dict(zip(by_id, answers, strict=True)))
 

@@ -91,7 +91,7 @@ class Twins:
             tasks[slot.branch].add(slot.argument)
         self._named = {key for key, group in groups.items() if _inputs_name_items(group)}
 
-    def including(self, recorded: list[Slot]) -> "Twins":
+    def including(self, recorded: list[Slot]) -> Twins:
         """A tool's retry also needs the clues of the calls that this execution has made."""
         twins = Twins(recorded)
         twins._taken, twins._renamed = self._taken, self._renamed
