@@ -19,8 +19,8 @@ say() { printf 'bin/lib/typescript.sh: %s\n' "$*" >&2; }
 
 # Enters the project. Its packages are installed again if the lock file changed.
 prepare() {
-  if ! command -v npm > /dev/null || ! node -e 'process.exitCode = +(parseInt(process.versions.node) < 20)'; then
-    say "this command needs npm and Node.js 20 or newer"
+  if ! command -v npm > /dev/null || ! node -e 'process.exitCode = +(parseInt(process.versions.node) < 26)'; then
+    say "this command needs npm and Node.js 26 or newer"
     exit 77
   fi
   cd "$project"

@@ -14,6 +14,8 @@ export default defineConfig(
     extends: [typescript.configs.recommendedTypeChecked],
     languageOptions: { parserOptions: { projectService: true } },
     rules: {
+      // A cause would carry the secrets that these messages redact.
+      "preserve-caught-error": "off",
       // The test runner awaits these promises itself.
       "@typescript-eslint/no-floating-promises": [
         "error",

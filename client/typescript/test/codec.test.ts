@@ -8,7 +8,7 @@ import { test } from "node:test";
 import Anthropic from "@anthropic-ai/sdk";
 import { zodOutputFormat } from "@anthropic-ai/sdk/helpers/zod";
 import { LongDecimal } from "caxton-sdk";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import OpenAI from "openai";
 import { zodResponseFormat, zodTextFormat } from "openai/helpers/zod";
 import { z } from "zod";
@@ -19,7 +19,7 @@ const RUNS = { seed: 1, numRuns: process.env.CAXTON_LONG_TESTS ? 20_000 : 300 };
 const stored = <T>(value: T, sort = false) => parse(encode(value, "it", sort), "it") as T;
 const read = <T>(json: string, schema?: Schema<T>) => decode(Buffer.from(json), schema, "it");
 
-test("generated values come back unchanged", () => {
+test("generated values come back unchanged", async () => {
   const name = fc.oneof(
     fc.string(),
     fc.constantFrom("$python", "__proto__", "type", "parsed_output", "\ud83d", '" \t :', "1e999"),
@@ -37,7 +37,7 @@ test("generated values come back unchanged", () => {
       fc.dictionary(name, tie("value"), { noNullPrototype: true }),
     ),
   }));
-  fc.assert(
+  await fc.assert(
     fc.property(value, fc.boolean(), (each, sort) => {
       assert.deepEqual(stored(each, sort), each);
     }),

@@ -206,7 +206,10 @@ for (const size of [0, 1000])
       });
       assert.deepEqual(result, ["RangeError", 402, true, true]);
       warnings.restore();
-      assert.doesNotMatch(warnings.calls.map((each) => each.arguments).join(), /did not await/);
+      assert.doesNotMatch(
+        warnings.calls.map((each) => String(each.arguments)).join(),
+        /did not await/,
+      );
     },
 
     async "branches that nothing awaits still make their calls"({ call }) {

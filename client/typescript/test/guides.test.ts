@@ -51,7 +51,7 @@ describe("the programs of the guides compile and print what their comments say",
       types: ["node"],
     };
     writeFileSync(`${FOLDER}/tsconfig.json`, JSON.stringify({ compilerOptions }));
-    await node(["../../node_modules/typescript/bin/tsc"]);
+    await node(["../../node_modules/.bin/tsc"]);
   });
 
   for (const { name, code } of programs) {

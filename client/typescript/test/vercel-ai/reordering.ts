@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import PQueue from "p-queue";
 import { action, loop, scripted } from "../scripted-ai.js";
 import { cases, gate, replay } from "../serving.js";
@@ -61,7 +61,7 @@ cases(0, {
     const seed = Number(process.env.CAXTON_SEED ?? Date.now() % 2 ** 31);
     console.log(`CAXTON_SEED=${seed}`);
     const faults: string[] = [];
-    const sample = fc.sample(observable, { seed, numRuns: 150 });
+    const sample = await fc.sample(observable, { seed, numRuns: 150 });
     // The limiter's first job is the same in both passes.
     sample.push({
       shape: "limited",
