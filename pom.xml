@@ -28,58 +28,59 @@
     <maven.compiler.release>21</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
 
-    <amqp-client.version>5.38.0</amqp-client.version>
-    <archunit.version>1.5.0</archunit.version>
+    <amqp-client.version>5.39.0</amqp-client.version>
+    <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <aws-sdk.version>2.59.7</aws-sdk.version>
-    <commonmark.version>0.29.0</commonmark.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
+    <commonmark.version>0.33.0</commonmark.version>
     <elsa.version>3.0.0-M7</elsa.version>
-    <error-prone.version>2.52.0</error-prone.version>
+    <error-prone.version>2.54.0</error-prone.version>
+    <!-- 2.0 has another style, which would rewrite the released files. -->
     <google-java-format.version>1.37.0</google-java-format.version>
-    <grpc.version>1.83.0</grpc.version>
-    <gson.version>2.13.2</gson.version>
-    <guava.version>33.7.2-jre</guava.version>
+    <grpc.version>1.86.0</grpc.version>
+    <gson.version>2.15.0</gson.version>
+    <guava.version>33.8.0-jre</guava.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <!-- The usage terms of 1.10 exclude coding agents. -->
     <jqwik.version>1.9.3</jqwik.version>
     <junit.version>6.1.3</junit.version>
-    <kotlin.version>2.4.21</kotlin.version>
+    <kotlin.version>2.5.0</kotlin.version>
     <kotlinx-collections-immutable.version>0.5.2</kotlinx-collections-immutable.version>
     <langchain4j.version>1.24.0</langchain4j.version>
-    <logback.version>1.5.38</logback.version>
-    <lz4.version>1.13.0</lz4.version>
+    <logback.version>1.6.10</logback.version>
+    <lz4.version>1.17.1</lz4.version>
     <mapdb.version>3.1.0</mapdb.version>
     <metrics.version>4.2.40</metrics.version>
-    <byte-buddy.version>1.18.14</byte-buddy.version>
-    <opentelemetry.version>1.68.0</opentelemetry.version>
+    <byte-buddy.version>1.18.18</byte-buddy.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <picocli.version>4.7.7</picocli.version>
-    <prometheus.version>1.4.3</prometheus.version>
+    <prometheus.version>1.10.0</prometheus.version>
     <progressbar.version>0.10.2</progressbar.version>
-    <proto-google-common-protos.version>2.81.0</proto-google-common-protos.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <proto-google-common-protos.version>2.85.0</proto-google-common-protos.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <xz.version>1.10</xz.version>
+    <xz.version>1.13</xz.version>
 
-    <build-helper-maven-plugin.version>3.6.1</build-helper-maven-plugin.version>
-    <japicmp-maven-plugin.version>0.27.0</japicmp-maven-plugin.version>
+    <build-helper-maven-plugin.version>3.9.1</build-helper-maven-plugin.version>
+    <japicmp-maven-plugin.version>1.1.0</japicmp-maven-plugin.version>
     <maven-antrun-plugin.version>3.2.0</maven-antrun-plugin.version>
     <maven-clean-plugin.version>3.5.0</maven-clean-plugin.version>
     <maven-compiler-plugin.version>3.16.0</maven-compiler-plugin.version>
     <maven-dependency-plugin.version>3.11.0</maven-dependency-plugin.version>
-    <maven-deploy-plugin.version>3.1.4</maven-deploy-plugin.version>
-    <maven-enforcer-plugin.version>3.7.0</maven-enforcer-plugin.version>
-    <maven-install-plugin.version>3.1.4</maven-install-plugin.version>
+    <maven-deploy-plugin.version>3.2.0</maven-deploy-plugin.version>
+    <maven-enforcer-plugin.version>3.8.0</maven-enforcer-plugin.version>
+    <maven-install-plugin.version>3.2.0</maven-install-plugin.version>
     <maven-jar-plugin.version>3.5.1</maven-jar-plugin.version>
     <maven-javadoc-plugin.version>3.12.0</maven-javadoc-plugin.version>
     <maven-resources-plugin.version>3.5.0</maven-resources-plugin.version>
-    <maven-site-plugin.version>3.21.0</maven-site-plugin.version>
-    <maven-source-plugin.version>3.4.0</maven-source-plugin.version>
-    <maven-surefire-plugin.version>3.6.1</maven-surefire-plugin.version>
-    <maven-toolchains-plugin.version>3.2.0</maven-toolchains-plugin.version>
-    <git-commit-id-maven-plugin.version>9.2.0</git-commit-id-maven-plugin.version>
-    <exec-maven-plugin.version>3.6.4</exec-maven-plugin.version>
-    <protobuf-maven-plugin.version>3.10.2</protobuf-maven-plugin.version>
+    <maven-site-plugin.version>3.22.0</maven-site-plugin.version>
+    <maven-source-plugin.version>3.5.0</maven-source-plugin.version>
+    <maven-surefire-plugin.version>3.7.0</maven-surefire-plugin.version>
+    <git-commit-id-maven-plugin.version>10.1.1</git-commit-id-maven-plugin.version>
+    <exec-maven-plugin.version>3.8.1</exec-maven-plugin.version>
+    <protobuf-maven-plugin.version>5.1.14</protobuf-maven-plugin.version>
 
     <!-- The jars that bin/caxton runs: lib for servers and the CLI, tools and jepsen for the rest. -->
     <caxton.out>${maven.multiModuleProjectDirectory}/target/caxton</caxton.out>
@@ -87,15 +88,14 @@
     <!-- Raised from warning to error. -->
     <!-- A pattern for the paths of further files that Error Prone and the formatter skip. -->
     <lint.skipped>none</lint.skipped>
-    <error-prone.checks>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.*|${lint.skipped} -Xep:BadImport:OFF -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:MissingOverride:ERROR -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:FallThrough:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:ReferenceEquality:ERROR -Xep:EqualsHashCode:ERROR -Xep:OperatorPrecedence:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:IntLongMath:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:SynchronizeOnNonFinalField:ERROR -Xep:WaitNotInLoop:ERROR -Xep:ThreadPriorityCheck:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:Finally:ERROR -Xep:DefaultCharset:ERROR -Xep:BigDecimalEquals:ERROR -Xep:StreamResourceLeak:ERROR -Xep:ModifiedButNotUsed:ERROR -Xep:UnnecessaryParentheses:ERROR -Xep:AssertionFailureIgnored:ERROR -Xep:ClassCanBeStatic:ERROR -Xep:MixedMutabilityReturnType:ERROR</error-prone.checks>
+    <error-prone.checks>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.*|${lint.skipped} -Xep:BadImport:OFF -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:MissingOverride:ERROR -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:FallThrough:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:ReferenceEquality:ERROR -Xep:EqualsHashCode:ERROR -Xep:OperatorPrecedence:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:IntLongMath:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:SynchronizeOnNonFinalField:ERROR -Xep:WaitNotInLoop:ERROR -Xep:ThreadPriorityCheck:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:Finally:ERROR -Xep:DefaultCharset:ERROR -Xep:BigDecimalEquals:ERROR -Xep:StreamResourceLeak:ERROR -Xep:ModifiedButNotUsed:ERROR -Xep:UnnecessaryParentheses:ERROR -Xep:AssertionFailureIgnored:ERROR -Xep:ClassCanBeStatic:ERROR</error-prone.checks>
 
     <!-- check: unformatted source fails the build; apply: rewrite it; skip: do not look. -->
     <format>check</format>
     <format.paths>.</format.paths>
 
-    <!-- What every JVM of ours is started with. The Unsafe option exists from JDK 23 on; the first
-         flag lets a JDK 21 or 22 pass over it. bin/caxton chooses by version instead. -->
-    <jvm.flags>-XX:+IgnoreUnrecognizedVMOptions --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
+    <!-- What every JVM of ours is started with. -->
+    <jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
     <!-- Tests and their servers need the CPU more than an optimising compiler does. -->
     <test.jvm.flags>-Xmx1g -Xms256m -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=200m -XX:+UseParallelGC -XX:+UseTransparentHugePages</test.jvm.flags>
     <test.timeout>10m</test.timeout>
@@ -103,35 +103,7 @@
   </properties>
 
   <profiles>
-    <!-- When Maven itself runs on an older JDK, javac and the tests run on one of 21 or newer. -->
-    <profile>
-      <id>older-jdk</id>
-      <activation>
-        <jdk>(,21)</jdk>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-toolchains-plugin</artifactId>
-            <version>${maven-toolchains-plugin.version}</version>
-            <executions>
-              <execution>
-                <id>jdk</id>
-                <goals>
-                  <goal>select-jdk-toolchain</goal>
-                </goals>
-                <configuration>
-                  <version>[21,)</version>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-
-    <!-- Static analysis, which bin/test turns on. It needs Maven to run on JDK 21 or newer, as
-         bin/mvnw does; .mvn/jvm.config opens the compiler to Error Prone. -->
+    <!-- Static analysis, which bin/test turns on. .mvn/jvm.config opens the compiler to Error Prone. -->
     <profile>
       <id>lint</id>
       <build>
@@ -739,6 +711,32 @@
     </pluginManagement>
 
     <plugins>
+      <plugin>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>${maven-enforcer-plugin.version}</version>
+        <executions>
+          <execution>
+            <id>tools</id>
+            <inherited>false</inherited>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <requireJavaVersion>
+                  <version>25</version>
+                  <message>The build needs JDK 25 or newer. Run bin/mvnw, which finds one.</message>
+                </requireJavaVersion>
+                <requireMavenVersion>
+                  <version>3.10</version>
+                  <message>The build needs Maven 3.10 or newer. Run bin/mvnw, which downloads it.</message>
+                </requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+
       <!-- Which commit a node runs, for its manifest. Empty outside a checkout. -->
       <plugin>
         <groupId>io.github.git-commit-id</groupId>

@@ -25,7 +25,7 @@ class DownloadMaven {
     }
     System.err.println(
         "mvnw: Set MVNW_REPOURL to the URL of a Maven repository that you can reach,");
-    System.err.println("mvnw: or put Maven 3.8 or newer on the PATH.");
+    System.err.println("mvnw: or put Maven 3.10 or newer on the PATH.");
     System.exit(1);
   }
 

@@ -42,11 +42,10 @@ install_conda() {
 install_test_tools() {
   local package
   if [[ $(id -u) == 0 ]] && has apt-get; then
-    for package in openjdk-25-jdk-headless temurin-25-jdk openjdk-21-jdk-headless temurin-21-jdk; do
+    for package in openjdk-25-jdk-headless temurin-25-jdk; do
       has_jdk || apt_get install "$package" || true
     done
-    install_packages mvn:maven gcc:gcc flock:util-linux xz:xz-utils openssl:openssl shellcheck:shellcheck npm:npm
-    python3 -c 'import ensurepip' 2> /dev/null || apt_get install python3-venv || say "could not install python3-venv"
+    install_packages gcc:gcc flock:util-linux xz:xz-utils openssl:openssl shellcheck:shellcheck
     unpack_programs prometheus prometheus promtool
     if [[ $1 == long ]]; then
       install_packages ip:iproute2 nft:nftables mkfs.ext4:e2fsprogs mkfs.xfs:xfsprogs losetup:mount \
@@ -61,9 +60,13 @@ install_test_tools() {
     install_conda javac 'openjdk=25'
     export JAVA_HOME=$PWD/target/test-tools/javac/lib/jvm
   fi
-  # Debian 12 has Node.js 18, which is too old for the TypeScript SDK.
-  if ! has npm || [[ $(node --version) == v1?.* ]]; then
-    install_conda node 'nodejs=22'
+  # Debian's Python and Node.js are too old for the SDKs.
+  if ! python3 -c 'import sys, ensurepip; sys.exit(sys.version_info < (3, 15))' 2> /dev/null; then
+    install_conda python3 'python=3.15'
+    PATH=$PWD/target/test-tools/python3/bin:$PATH
+  fi
+  if ! has npm || ! node -e 'process.exitCode = +(parseInt(process.versions.node) < 26)'; then
+    install_conda node 'nodejs=26'
     PATH=$PWD/target/test-tools/node/bin:$PATH
   fi
   has actionlint || install_conda actionlint actionlint
@@ -71,10 +74,9 @@ install_test_tools() {
     # Debian's rclone is too old to serve a bucket. MinIO adds Object Lock, policies and STS.
     install_conda rclone 'rclone>=1.65'
     install_conda minio minio-server
-    install_conda python3.10 'python=3.10'
     install_conda helm kubernetes-helm
     install_conda docker-compose docker-compose
-    install_conda node 'nodejs=22'
+    install_conda node 'nodejs=26'
     mkdir -p target/test-tools/walkthrough
     cp docs/examples/{package.json,.npmrc} target/test-tools/walkthrough/
     npm install --prefix target/test-tools/walkthrough --no-audit --no-fund --ignore-scripts ||

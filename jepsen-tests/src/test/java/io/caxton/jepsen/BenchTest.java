@@ -41,7 +41,7 @@ class BenchTest {
     Path tools = Path.of(System.getProperty("caxton.home"), "target/test-tools");
     Path node = tools.resolve("node/bin/node");
     if (!Files.isExecutable(node)) {
-      Needs.skip("Node.js 22 is not installed: run bin/test --install --long");
+      Needs.skip("Node.js 26 is not installed: run bin/test --install --long");
     }
 
     JsonObject report =

@@ -271,7 +271,7 @@ class ClusterScrubTest {
       } else if (Files.readString(path, StandardCharsets.ISO_8859_1).contains(MARKER)) {
         found.add(path);
       }
-      return found;
+      return List.copyOf(found);
     } catch (NoSuchFileException deletedByARunningNode) {
       return List.of();
     }

@@ -61,17 +61,11 @@ class ServerFlagsTest {
   void shouldGiveCommandsTheCacheThatTheirJvmAccepts() throws Exception {
     flags("task", Map.of());
     Path cache = Files.createFile(root.toRealPath().resolve("target/caxton/cli-25.aot"));
-    Path archive = Files.createFile(cache.resolveSibling("cli-21.jsa"));
-    Files.createFile(cache.resolveSibling("trained-21"));
     Files.setLastModifiedTime(cache.resolveSibling("lib"), FileTime.fromMillis(0));
 
     assertThat(flags("task", Map.of())).contains("-XX:AOTCache=" + cache);
     assertThat(flags("task", Map.of("CAXTON_OPTS", "-Xshare:off -XX:+UseG1GC")))
         .containsSubsequence("-XX:-UseSerialGC", "-XX:+UseG1GC")
-        .noneMatch(flag -> flag.contains("AOT"));
-    Files.writeString(root.resolve("jdk/release"), "JAVA_VERSION=\"21\"\n");
-    assertThat(flags("task", Map.of()))
-        .contains("-XX:SharedArchiveFile=" + archive)
         .noneMatch(flag -> flag.contains("AOT"));
   }
 

@@ -165,7 +165,7 @@ final class Exchange {
       items.add(next.item);
     }
     if (!items.isEmpty() && (!listed || queued.size() > 1 || items.getFirst().hasSpending())) {
-      return items;
+      return List.copyOf(items);
     }
     RunItem.Builder item = items.isEmpty() ? RunItem.newBuilder() : items.getFirst().toBuilder();
     AwaitOutcomes.Builder awaits = listed ? awaits(item.getKey()) : unlisted();

@@ -310,12 +310,11 @@ public final class Scheduler {
         return Status.LOADING;
       }
       Status status = queue.next(this::deliver);
-      if (status == Status.BEHIND) {
-        waitForBranch(scope);
-      } else if (status == Status.IDLE) {
-        queue.expected.caughtUp();
-      } else if (status == Status.EARLY) {
-        wakeIn(THREAD_CHECK_MILLIS);
+      switch (status) {
+        case BEHIND -> waitForBranch(scope);
+        case IDLE -> queue.expected.caughtUp();
+        case EARLY -> wakeIn(THREAD_CHECK_MILLIS);
+        default -> {}
       }
       if (status != Status.DELIVERED) {
         return status;

@@ -22,7 +22,7 @@ class RestateSystemTest {
     Path node = tools.resolve("node/bin/node");
     if (!Files.isExecutable(node) || !Shell.attempt("unshare", "-rn", "ip", "link").ok()) {
       Needs.skip(
-          "the test needs network namespaces, and Node.js 22 from bin/test --install --long");
+          "the test needs network namespaces, and Node.js 26 from bin/test --install --long");
     }
     String nodejs = "--nodejs=" + node;
     String cache = "--cache-dir=" + tools.resolve("rivals");

@@ -23,7 +23,6 @@ public enum StartCache {
   SERVER("io.caxton.server.Main");
 
   private static final String FOLDER = System.getProperty("caxton.start.caches", "");
-  private static final int JAVA_MIN = 25;
   // Without a cache every later start is slow, so even a busy machine must be able to finish it.
   private static final long SECONDS_MAX = 420;
 
@@ -46,7 +45,7 @@ public enum StartCache {
 
   /** More flags for a JVM that has these and {@link #classPath}; none where there is no cache. */
   public synchronized List<String> flags(List<String> jvmFlags) {
-    if (FOLDER.isEmpty() || Runtime.version().feature() < JAVA_MIN) {
+    if (FOLDER.isEmpty()) {
       return List.of();
     }
     Path cache = Path.of(FOLDER, name().toLowerCase(Locale.ROOT) + ".aot");

@@ -112,7 +112,7 @@ final class ParityGroup {
       }
       pages.add(page);
     }
-    return pages;
+    return List.copyOf(pages);
   }
 
   private boolean read(int number, byte[] page) throws ClosedChannelException {

@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 
 /** Finds Node.js and PostgreSQL, and installs the other systems from npm and PyPI. */
 final class RivalPrograms {
-  private static final int NODE_MAJOR_MIN = 22;
+  private static final int NODE_MAJOR_MIN = 26;
 
   @Option(
       names = "--nodejs",

@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
     },
     footer = {
       "",
-      "Restate and DBOS are installed with npm on first use. They need Node.js 22, and DBOS needs"
+      "Restate and DBOS are installed with npm on first use. They need Node.js 26, and DBOS needs"
           + " PostgreSQL. Ratios compare systems with the same number of nodes. Exits with code 1"
           + " if a workflow fails or returns a wrong result.",
       "",
