@@ -46,11 +46,22 @@ function prepare(type: protobuf.Type): protobuf.Type {
   const defaults = type.ctor.prototype as Record<string, unknown>;
   for (const field of type.fieldsArray) {
     if (field.resolvedType instanceof protobuf.Type)
-      defaults[field.name] = prepare(field.resolvedType).create();
+      defaultToEmpty(defaults, field.name, prepare(field.resolvedType));
     else if (field.long) defaults[field.name] = 0;
     else if (field.bytes) defaults[field.name] = EMPTY;
   }
   return type;
+}
+
+/** The decoder merges into a field's current message, so a shared default would collect data. */
+function defaultToEmpty(prototype: object, name: string, type: protobuf.Type): void {
+  Object.defineProperty(prototype, name, {
+    get: () => type.create(),
+    set(this: object, value: unknown) {
+      const field = { value, writable: true, enumerable: true, configurable: true };
+      Object.defineProperty(this, name, field);
+    },
+  });
 }
 
 export class MessageType<T> {
