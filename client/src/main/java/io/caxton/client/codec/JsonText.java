@@ -24,6 +24,7 @@ final class JsonText {
 
   private static final int EXCERPT_CHARS_MAX = 80;
   private static final Pattern LONE_SURROGATE = Pattern.compile("\\p{Cs}");
+  private static final Pattern ESCAPED_SURROGATE = Pattern.compile("(?i)\\\\ud[89a-f]");
 
   // The Python SDK marks the member that only it reads with whitespace, unlike a user's "$python".
   private static final String PYTHON_NOTE = "\"$python\" \t :";
@@ -58,7 +59,8 @@ final class JsonText {
           "$", "expected " + expected + " as JSON, but the data is not UTF-8", e);
     }
     JsonReader reader = new JsonReader(new StringReader(text.replace(PYTHON_NOTE, SKIPPED_MEMBER)));
-    if (HAS_STRICTNESS) {
+    // The strict mode of newer versions rejects the lone surrogates that the SDKs store.
+    if (HAS_STRICTNESS && !ESCAPED_SURROGATE.matcher(text).find()) {
       reader.setStrictness(Strictness.STRICT);
     }
     try {

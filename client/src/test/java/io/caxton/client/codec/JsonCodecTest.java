@@ -129,6 +129,13 @@ class JsonCodecTest {
   }
 
   @Test
+  void shouldRoundTripTextThatWasCutInsideACharacter() {
+    String half = "😀".substring(0, 1);
+    assertRoundTrip(Map.of(half, "cut " + half), new TypeRef<Map<String, String>>() {}.type());
+    assertThat(decode("'\\uDE00'", String.class)).isEqualTo("😀".substring(1));
+  }
+
+  @Test
   void shouldResolveGenericSubtypes() {
     Type type = new TypeRef<Result<Card>>() {}.type();
     assertRoundTrip(new Ok<>(List.of(new Card("1"))), type);

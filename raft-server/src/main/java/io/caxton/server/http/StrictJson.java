@@ -29,6 +29,11 @@ final class StrictJson {
       }
       return tree;
     } catch (IOException | JsonParseException e) {
+      if (firstLine(e).startsWith("Unpaired surrogate")) {
+        throw RefusedException.invalid(
+            path(reader.getPath()),
+            "has a lone surrogate, which UTF-8 cannot encode: send whole characters");
+      }
       throw RefusedException.invalid("body", "is not JSON: " + firstLine(e));
     }
   }
@@ -46,7 +51,7 @@ final class StrictJson {
         reader.endArray();
         yield items;
       }
-      case STRING -> new JsonPrimitive(unicode(reader.nextString(), reader));
+      case STRING -> new JsonPrimitive(reader.nextString());
       default -> JsonParser.parseReader(reader);
     };
   }
@@ -55,11 +60,11 @@ final class StrictJson {
     JsonObject object = new JsonObject();
     reader.beginObject();
     while (reader.hasNext()) {
-      String name = unicode(reader.nextName(), reader);
+      String name = reader.nextName();
       JsonElement value = value(reader);
       // Compared as text, because Gson compares numbers as doubles.
       if (object.has(name) && !object.get(name).toString().equals(value.toString())) {
-        throw conflict(path(reader));
+        throw conflict(path(reader.getPreviousPath()));
       }
       object.add(name, value);
     }
@@ -71,22 +76,8 @@ final class StrictJson {
     return RefusedException.invalid(field, "is given twice with different values: give it once");
   }
 
-  private static String unicode(String text, JsonReader reader) {
-    for (int at = 0; at < text.length(); ) {
-      int point = text.codePointAt(at);
-      if (point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE) {
-        throw RefusedException.invalid(
-            path(reader),
-            "has the lone surrogate U+%X, which UTF-8 cannot encode: send whole characters"
-                .formatted(point));
-      }
-      at += Character.charCount(point);
-    }
-    return text;
-  }
-
-  private static String path(JsonReader reader) {
-    return reader.getPreviousPath().replaceFirst("^[$][.]", "");
+  private static String path(String jsonPath) {
+    return jsonPath.replaceFirst("^[$][.]", "");
   }
 
   /** Without what the parser says to programmers. */

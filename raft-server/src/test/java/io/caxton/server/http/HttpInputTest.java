@@ -75,7 +75,7 @@ class HttpInputTest {
           tasks/submit | {'tasks':[{'payload':'YQ==','payload_text':'b'}]} | is given twice
           tasks/submit | {'tasks':[{},{'id':'a','id':'b'}]} | tasks[1].id: is given twice
           tasks/submit | {'tasks':[{'payload_text':'Müller'}]} | not valid UTF-8
-          tasks/submit | {'tasks':[{'payload_text':'\\ud83d'}]} | tasks[0].payload_text: has the lone
+          tasks/submit | {'tasks':[{'payload_text':'\\ud83d'}]} | tasks[0].payload_text: has a lone
           """)
   void shouldRejectAmbiguousInput(String call, String body, String message) throws Exception {
     assertThat(http.post(call, body).expect(400).at("message")).contains(message);
