@@ -110,6 +110,7 @@ export class Timers {
   add(timer: Timeout): void {
     const millis = timer._idleTimeout;
     const callback = Reflect.get(timer, "_onTimeout");
+    const args = timer._timerArgs;
     const event = this.#lastEvent;
     const { begun } = this.#next;
     const peers = this.#peers;
@@ -119,10 +120,10 @@ export class Timers {
     const place = wait && executorPlace();
     const call = () => {
       this.#pending.delete(timer);
-      // Its owner can still refresh it.
-      Object.assign(timer, { _onTimeout: callback, _idleTimeout: millis });
+      // A replay has cleared the timer, but its owner can still refresh it.
+      Object.assign(timer, { _onTimeout: callback, _idleTimeout: millis, _timerArgs: args });
       this.isRinging = true;
-      const ring = () => callback.apply(timer, timer._timerArgs ?? []);
+      const ring = () => callback.apply(timer, args ?? []);
       if (!place || place !== wait.readIn) ring();
       else if (settlesPromise(ring)) wait.giveUp();
     };
