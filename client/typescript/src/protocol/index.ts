@@ -39,6 +39,14 @@ class NumberReader extends protobuf.BufferReader {
   }
 }
 
+/** The library would write a value of another type as empty text. */
+class CheckedWriter extends protobuf.BufferWriter {
+  override string(value: unknown) {
+    if (typeof value === "string") return super.string(value);
+    throw new TypeError(`expected a string, but found a value of the type ${typeof value}`);
+  }
+}
+
 /** Makes unset fields read as zero, empty bytes or an empty message. */
 function prepare(type: protobuf.Type): protobuf.Type {
   if (prepared.has(type)) return type;
@@ -80,7 +88,7 @@ export class MessageType<T> {
   }
 
   encode(message: Init<T>): Uint8Array {
-    return this.#type.encode(message as object).finish();
+    return this.#type.encode(message as object, new CheckedWriter()).finish();
   }
 
   decode(data: Buffer): T {

@@ -1,3 +1,4 @@
+/// <reference types="node" preserve="true" />
 /** Test durable functions against a real, disposable server whose clock can be advanced. */
 
 export { CheckFailed, type CheckOptions } from "./check.js";

@@ -1,3 +1,4 @@
+/// <reference types="node" preserve="true" />
 // Makes programs for the Vercel AI SDK durable.
 import * as ai from "ai";
 import { current } from "../engine/scope.js";
