@@ -89,6 +89,21 @@ cases(0, {
     }
   },
 
+  async "a wait that a queue's timeout has ended consumes no signal"({ submit }) {
+    const timedOut = gate();
+    const handle = await submit(async (run) => {
+      const queue = new PQueue({ timeout: 100 });
+      const first = await queue.add(() => run.signal("reply")).catch(() => "late");
+      await run.step("remind", () => timedOut.open());
+      const second = await run.scope("again").signal("reply");
+      replay(run);
+      return [first, second];
+    });
+    await timedOut.opened;
+    await handle.signal("reply", "yes");
+    assert.deepEqual(await handle.result(), ["late", "yes"]);
+  },
+
   async "a shared listener speaks for the running step"({ submit }) {
     const listen = AsyncResource.bind((listener: () => void) => listener());
     const handle = await submit(async (run) => {

@@ -11,7 +11,7 @@ const resourceCallbacks = {
   trackPromises: false,
   init(_id: number, type: string, _trigger: number, resource: Timeout) {
     if (type === "PROMISE") return;
-    const job = type === "Timeout" && scopeOfDeadline(resource._idleTimeout);
+    const job = type === "Timeout" && scopeOfDeadline(resource);
     if (job) current.run(job, watch, type, resource);
     else watch(type, resource);
   },
@@ -38,5 +38,5 @@ export function watchHandlers(): Promise<void> {
   watchRaces();
   watchAborts();
   containRejections();
-  return (installed = bindJobQueues());
+  return (installed = bindJobQueues((timer) => watch("Timeout", timer)));
 }

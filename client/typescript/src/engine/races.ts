@@ -104,6 +104,12 @@ export function watchSignal(
   named.last = [operation, interest];
 }
 
+/** Marks the promise as lost, if it is a wait for a signal. */
+export function giveUp(promise: unknown): void {
+  const interest = interests.get(promise as object);
+  if (interest?.changed) interest.giveUp();
+}
+
 /** Returns an error if the previous signal with this name went only to the loser of a race. */
 export function findLostSignal(scope: Scope, operation: Operation): Error | undefined {
   return lostIn(waitsFor(scope, operation).missed);
