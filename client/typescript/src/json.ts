@@ -149,6 +149,10 @@ function lossless(this: Record<string, unknown>, key: string, value: unknown): u
   // A method is not part of an object's data.
   if (typeof value === "function" && key && !Array.isArray(this)) return value;
   if (value instanceof LongDecimal) return MARK + value.text;
+  if ((JSON as JSON & { isRawJSON(value: unknown): boolean }).isRawJSON(value)) {
+    const { rawJSON } = value as { rawJSON: string };
+    return rawJSON.startsWith('"') ? JSON.parse(rawJSON) : MARK + rawJSON;
+  }
   const kind = value ? Object.prototype.toString.call(value).slice(8, -1) : "Invalid Date";
   if (kind === "Object") return withMarks(value as Record<string, unknown>, this[key]);
   throw new TypeError(

@@ -18,6 +18,11 @@ function parse(text: string): number {
   return Number(amount) * (UNITS[unit] ?? NaN);
 }
 
+/** Such a value is immutable, and has no fields that show its state. */
+export function isTemporal(value: unknown): boolean {
+  return Object.prototype.toString.call(value).startsWith("[object Temporal.");
+}
+
 /** Returns the milliseconds of an optional timeout. */
 export function limit(timeout?: Duration): number {
   return timeout === undefined || timeout === Infinity ? Infinity : millis(timeout);

@@ -17,4 +17,5 @@ test("decoded messages share no fields", () => {
 test("text is decoded as it was encoded", () => {
   for (const id of ["\ufeffa", "\ufffd", "\0é😀"].flatMap((text) => [text, text.repeat(100)]))
     assert.equal(tasks.complete({ id }).id, id);
+  assert.equal(tasks.complete({ id: "a😀".slice(0, 2) }).id, "a\ufffd");
 });

@@ -1,4 +1,6 @@
 import { HandlerExit, OperationFailed } from "../errors.js";
+import { membersOf } from "../failure/classifier.js";
+import { get } from "../failure/responses.js";
 import { warn } from "../failures.js";
 import { currentInvocation, type Invocation } from "./invocation.js";
 
@@ -37,6 +39,5 @@ export function containRejections(): void {
 }
 
 function isCausedByExit(reason: unknown): boolean {
-  const { cause, errors } = Object(reason) as Partial<AggregateError>;
-  return [cause, errors].flat().some((each) => each instanceof HandlerExit);
+  return [get(reason, "cause"), ...membersOf(reason)].some((each) => each instanceof HandlerExit);
 }

@@ -20,6 +20,7 @@ const CLASSES = new Map<string, { prototype: Error }>(
     EvalError,
     RangeError,
     ReferenceError,
+    SuppressedError,
     SyntaxError,
     TypeError,
     URIError,
@@ -50,6 +51,7 @@ export function capture(error: unknown, size: number, depth = 0): object {
   // A thrown value that is not an error becomes the cause of one.
   const source = isError(error) ? error : { cause: error };
   const names = [...Object.keys(source), "name", "code", "status", "cause", "errors", "issues"];
+  if (text(source, "name") === "SuppressedError") names.push("error", "suppressed");
   // Zod implements `instanceof` with a set of names.
   const traits = get(source, "_zod.traits");
   return {

@@ -1,6 +1,7 @@
 // Finds the recorded failures that ended a handler, which a resume retries.
 import { OperationFailed } from "../errors.js";
 import type { Init, pb } from "../protocol/index.js";
+import { membersOf } from "./classifier.js";
 import { get } from "./responses.js";
 
 const ERRORS_MAX = 100;
@@ -25,7 +26,7 @@ export function failedEntries(
       nested.push(...(nestedFailures.get(each) ?? []));
       continue;
     }
-    for (const inner of [get(each, "errors"), get(each, "cause")].flat())
+    for (const inner of [...membersOf(each), get(each, "cause")])
       if (inner && errors.size < ERRORS_MAX) errors.add(inner);
   }
   const tools = unread.map(([key, reader]) => ({ key, reader, unread: true }));

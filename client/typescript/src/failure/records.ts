@@ -28,7 +28,9 @@ export interface Failure {
 /** Returns at most 32 KiB, and never throws. */
 export function record(error: unknown, unread: [string, string][] = []): Uint8Array {
   const { status, retryAfter } = classify(error);
-  const stacks = ["stack", "cause.stack", "cause.cause.stack"].map((path) => text(error, path));
+  const stacks = ["", "suppressed.", "cause.", "cause.cause."].map((path) =>
+    text(error, `${path}stack`),
+  );
   const entries = attempt(() => failedEntries(error).map(({ key }) => key)) ?? [];
   for (let size = 8192; ; size /= 2) {
     const fields = {

@@ -4,6 +4,7 @@ import { decode, encode, parse, type Schema } from "../codec.js";
 import { PayloadError } from "../errors.js";
 import { isContainer } from "../json.js";
 import { LongDecimal } from "../long-decimal.js";
+import { isTemporal } from "../time.js";
 
 /** Converts a keyed agent's state to and from JSON, and rejects conversions that lose data. */
 export class StateCodec<S> {
@@ -69,10 +70,11 @@ function findLoss(
   return undefined;
 }
 
-/** structuredClone alone would turn a Buffer into a Uint8Array. */
-function clone<T>(value: T): T {
+/** structuredClone alone would turn a Buffer into a Uint8Array, and reject a Temporal value. */
+export function clone<T>(value: T): T {
+  if (typeof value !== "object" || !value) return value;
   if (Buffer.isBuffer(value)) return Buffer.from(value) as T;
-  if (value instanceof LongDecimal) return value;
+  if (value instanceof LongDecimal || isTemporal(value)) return value;
   if (Array.isArray(value)) return value.map(clone) as T;
   if (!isContainer(value)) return structuredClone(value);
   return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, clone(item)])) as T;

@@ -4,7 +4,7 @@ import type { StoredDocument } from "../documents.js";
 import { FinalFailure } from "../errors.js";
 import type { Init, pb } from "../protocol/index.js";
 import type { Run } from "../run/run.js";
-import type { StateCodec } from "./state-codec.js";
+import { clone, type StateCodec } from "./state-codec.js";
 
 const CHANGED_IN_STEP =
   "the state cannot be changed inside a step or an effect, because a replay would skip the" +
@@ -53,11 +53,12 @@ export class State<S> {
     if (!operation) return this.#value;
     if (!this.#copies.has(operation)) {
       // A step gets a copy, so that its changes can be told from the handler's.
-      const before = structuredClone(this.#value);
-      const copy = structuredClone(before);
+      const before = clone(this.#value);
+      const copy = clone(before);
       this.#copies.set(operation, copy);
       operation.ended.onDone(() => {
-        if (!isDeepStrictEqual(copy, before))
+        // Only their JSON tells Temporal values apart.
+        if (!isDeepStrictEqual(copy, before) || fingerprint(copy) !== fingerprint(before))
           this.#run.live.scheduler.fail(new FinalFailure(CHANGED_IN_STEP));
       });
     }

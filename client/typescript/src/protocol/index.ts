@@ -39,10 +39,10 @@ class NumberReader extends protobuf.BufferReader {
   }
 }
 
-/** The library would write a value of another type as empty text. */
+/** The library would write another type as empty text, and a lone surrogate as invalid UTF-8. */
 class CheckedWriter extends protobuf.BufferWriter {
   override string(value: unknown) {
-    if (typeof value === "string") return super.string(value);
+    if (typeof value === "string") return super.string(value.toWellFormed());
     throw new TypeError(`expected a string, but found a value of the type ${typeof value}`);
   }
 }

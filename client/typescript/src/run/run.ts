@@ -1,4 +1,5 @@
 import { createHash, randomUUID } from "node:crypto";
+import { types } from "node:util";
 import { encode } from "../codec.js";
 import { type Charge, chargeMessage } from "../charge.js";
 import type { Client } from "../client.js";
@@ -157,10 +158,11 @@ export class Run {
     return this.#await(key, () => timerFor(duration));
   }
 
-  sleepUntil(key: string, end: Date): Promise<void> {
+  sleepUntil(key: string, end: Date | { readonly epochMilliseconds: number }): Promise<void> {
+    const time = types.isDate(end) ? end.getTime() : end?.epochMilliseconds;
     return this.#await(key, () =>
       plans.timer({
-        untilWallMillis: checkInteger("the end time", end.getTime(), 0, Number.MAX_SAFE_INTEGER),
+        untilWallMillis: checkInteger("the end time", time, 0, Number.MAX_SAFE_INTEGER),
       }),
     );
   }

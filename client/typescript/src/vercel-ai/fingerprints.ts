@@ -5,6 +5,7 @@ import type { UIMessageStreamWriter } from "ai";
 import { attempt } from "../failure/responses.js";
 import { isContainer } from "../json.js";
 import { Started } from "../run/pending.js";
+import { isTemporal } from "../time.js";
 import { internals, scopesOf } from "./inspector.js";
 import { fieldsOf, isFlat, type Snapshot } from "./snapshots.js";
 import { isWeak, weakDigest } from "./weak-collections.js";
@@ -58,18 +59,18 @@ function privateParts(object: object): Part[] {
   ];
 }
 
-/** An iterator does not reveal its position. */
-function usesOf(iterator: object): number {
-  if (uses.has(iterator)) return uses.get(iterator)!;
-  for (const name of ["next", "return", "throw"].filter((each) => each in iterator)) {
-    const method = Reflect.get(iterator, name) as (...args: unknown[]) => unknown;
+/** An iterator does not reveal its position, nor a disposable stack its content. */
+function usesOf(object: object, methods: string[]): number {
+  if (uses.has(object)) return uses.get(object)!;
+  for (const name of methods.filter((each) => each in object)) {
+    const method = Reflect.get(object, name) as (...args: unknown[]) => unknown;
     const value = (...args: unknown[]) => {
-      uses.set(iterator, usesOf(iterator) + 1);
-      return method.apply(iterator, args);
+      uses.set(object, uses.get(object)! + 1);
+      return method.apply(object, args);
     };
-    Object.defineProperty(iterator, name, { value, writable: true, configurable: true });
+    Object.defineProperty(object, name, { value, writable: true, configurable: true });
   }
-  uses.set(iterator, 0);
+  uses.set(object, 0);
   return 0;
 }
 
@@ -78,7 +79,11 @@ function summaryOf(object: object): unknown {
   const tag = Object.prototype.toString.call(object).slice(8, -1);
   if (/^(Request|Response)$/.test(tag))
     return JSON.stringify([(object as Response).bodyUsed, ...(object as Response).headers]);
-  if (UNOBSERVABLE.test(tag) && "next" in object && !bound.has(object)) return usesOf(object);
+  if (UNOBSERVABLE.test(tag) && "next" in object && !bound.has(object))
+    return usesOf(object, ["next", "return", "throw"]);
+  if (tag.endsWith("DisposableStack"))
+    return usesOf(object, ["use", "adopt", "defer", "move", "dispose", "disposeAsync"]);
+  if (isTemporal(object)) return `${tag} ${JSON.stringify(object)}`;
   if (UNOBSERVABLE.test(tag) || isResolver(object)) return Symbol();
   if (isUiWriter(object) || /^(Promise|RegExp|AbortController|AbortSignal)$/.test(tag)) return tag;
   if (object instanceof URL) return object.href;

@@ -101,6 +101,21 @@ cases(0, {
     }
   },
 
+  async "long: a replay notices a new Temporal value and a deferred cleanup"({ call }) {
+    const assigning = call(async (run) => {
+      let due = Temporal.PlainDate.from("2027-01-01");
+      await use(run, () => void (due = due.add({ days: 3 })));
+      replay(run);
+    });
+    await assert.rejects(assigning, /due/);
+    const deferring = call(async (run) => {
+      using cleanups = new DisposableStack();
+      await use(run, () => cleanups.defer(() => {}));
+      replay(run);
+    });
+    await assert.rejects(deferring, /cleanups/);
+  },
+
   async "long: a revoked proxy does not cost a tool its result"({ call }) {
     const result = await call(async (run) => {
       const { proxy, revoke } = Proxy.revocable({}, {});
