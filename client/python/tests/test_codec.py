@@ -42,6 +42,27 @@ class Row(TypedDict, total=False):
     day: date
 
 
+class OpenRow(TypedDict, extra_items=date):
+    name: str
+
+
+class WiderRow(OpenRow):
+    size: int
+
+
+@dataclass
+class Box[Item = Card]:
+    item: Item
+
+
+@dataclass
+class CashBox(Box[Cash]):
+    pass
+
+
+type Boxes[Item = Cash] = list[Box[Item]]
+
+
 class Model(BaseModel):
     user_id: int = Field(alias="userId", gt=0)
 
@@ -55,6 +76,16 @@ class Model(BaseModel):
         ({"b": [1, 0.1, None], "a": "é"}, Any, '{"a":"é","b":[1,0.1,null]}'),
         ([Cash("1")], list[Card | Cash], '[{"type":"Cash","number":"1"}]'),
         (Tree(b"a", None), Tree[bytes], '{"value":"YQ==","note":null,"children":[]}'),
+        (Box(Card("1")), Box, '{"item":{"number":"1"}}'),
+        (CashBox(Cash("1")), CashBox, '{"item":{"number":"1"}}'),
+        ([Box(Cash("1"))], Boxes, '[{"item":{"number":"1"}}]'),
+        ({"name": "a", "to": date(2030, 1, 2)}, OpenRow, '{"name":"a","to":"2030-01-02"}'),
+        (
+            {"name": "a", "size": 1, "to": date(2030, 1, 2)},
+            WiderRow,
+            '{"name":"a","size":1,"to":"2030-01-02"}',
+        ),
+        (frozendict(a=b"a"), frozendict[str, bytes], '{"a":"YQ=="}'),
         ({2: {"b", "a"}}, dict[int, set[str]], '{"2":["a","b"]}'),
         ((Size.SMALL, "a"), tuple[Size, Literal["a"]], '["SMALL","a"]'),
         (Decimal("0.12345678901234567890123"), Decimal, "0.12345678901234567890123"),

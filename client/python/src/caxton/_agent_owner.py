@@ -18,6 +18,7 @@ from caxton._engine.invocation import Invocation, current_invocation
 from caxton._engine.loop_hooks import current_activity
 from caxton._engine.places import place
 from caxton._engine.scope import current_scope
+from caxton._engine.spawns import reject_if_spawned
 from caxton._engine.thread_hooks import starter
 from caxton._log import log
 from caxton._runtime import Promise, worker_loop
@@ -60,6 +61,7 @@ def delaying_submitter() -> Iterator[None]:
 
 def reject_if_unrecorded(name: str) -> None:
     """Fails the task that takes a shared consumer's reply, unless a step or effect records it."""
+    reject_if_spawned(name)
     if not (context := _handler(starter())) or not (live := context[current_invocation]):
         return
     if not _serves_others(live):

@@ -181,8 +181,8 @@ class Handler:
     """Adapts a user's function, whose optional input follows `skip` other parameters."""
 
     def __init__(self, function: Callable[..., Any], skip: int = 1) -> None:
-        parameters = list(inspect.signature(function).parameters.values())
         types = _codec.hints(function)
+        parameters = list(inspect.signature(function).parameters.values())
         name = getattr(function, "__name__", "the handler")
         self.blocking = not is_async(function) and not is_async(inspect.unwrap(function))
         expected = SyncRun if self.blocking else Run

@@ -191,8 +191,9 @@ def is_framework(cls: Any) -> bool:
 
 def _members(live: Invocation, name: str, value: Any) -> Iterator[tuple[str, object]]:
     cls = type(value)
-    if isinstance(value, dict):
-        for key, each in [*storage_of(value).items(value)]:
+    if isinstance(value, dict | frozendict):
+        storage: Any = storage_of(value) if isinstance(value, dict) else frozendict
+        for key, each in [*storage.items(value)]:
             yield f"{name}[{repr(key)[:40] if type(key) in _SCALARS else '...'}]", each
     elif isinstance(value, list | tuple | deque):
         yield from ((f"{name}[{n}]", v) for n, v in enumerate([*value]) if type(v) not in _SCALARS)

@@ -68,8 +68,8 @@ def _entries(
         elif type(context) in (str, int, UUID):
             keys[repr(context)] = context
     for name, value in [*keys.items()]:
-        if type(value) is dict or _is_record(live, value):
-            fields = [*value.items()] if type(value) is dict else _attributes(value)
+        if (is_mapping := type(value) in (dict, frozendict)) or _is_record(live, value):
+            fields = [*value.items()] if is_mapping else _attributes(value)
             keys |= {f"{name}.{k}": v for k, v in fields}
     reached = recorded | {id(p.value) for p in parts.values() if _is_mutable(live, p.value)}
     stores = prepared(live).keys

@@ -107,7 +107,7 @@ def _is_recreated(value: Any, read: Any) -> bool:
 
 
 def _is_data(value: Any) -> bool:
-    if isinstance(value, dict):
+    if isinstance(value, dict | frozendict):
         return all(map(_is_data, value.values()))
     if isinstance(value, (*_SEQUENCES, abc.Set)):
         return all(map(_is_data, value))

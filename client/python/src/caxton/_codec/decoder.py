@@ -18,6 +18,7 @@ from caxton._codec.types import (
     Mismatch,
     alternatives,
     at,
+    extra_items,
     fields,
     item_types,
     pydantic_adapter,
@@ -63,6 +64,10 @@ def convert(value: Any, hint: Any, checks: Checks) -> Any:
         return models.validate(value, adapter)
     if (layout := fields(cls, args)) is not None:
         if found is dict:
+            if (unknown := [name for name in value if name not in layout]) and (
+                extra := extra_items(cls, args)
+            ):
+                layout = layout | dict.fromkeys(unknown, (extra, False))
             return _record(value, cls, layout, checks)
     elif cls in COLLECTIONS:
         if found is list:
@@ -188,7 +193,8 @@ def _mapping(value: dict[str, Any], cls: Any, args: tuple[Any, ...], checks: Che
     }
     if cls is defaultdict:
         return defaultdict(split(values)[0] if args else None, items)
-    return cls(items) if cls is not dict and issubclass(cls, dict) else hide(items, value)
+    is_concrete = cls is not dict and issubclass(cls, dict | frozendict)
+    return cls(items) if is_concrete else hide(items, value)
 
 
 def _key(name: str, hint: Any) -> Any:

@@ -43,7 +43,7 @@ _TEXTS: dict[type, tuple[Callable[[Any], str], Callable[[str], Any]]] = {
     Decimal: (str, Decimal),
 }
 _SEQUENCES = (list, tuple, deque, set, frozenset)
-_MAPPINGS = (OrderedDict, Counter, defaultdict, dict)
+_MAPPINGS = (OrderedDict, Counter, defaultdict, dict, frozendict)
 _KINDS: dict[str, Any] = {c.__name__: c for c in (*_TEXTS, *_SEQUENCES, *_MAPPINGS, int, str)}
 
 
@@ -62,7 +62,7 @@ def describe(value: Any, tree: Any, hint: Any) -> Note:
         if isinstance(value, Enum):
             return note | {"member": describe(value.value, tree, Any)}
         return note | _describe_record(value, tree, hint)
-    if isinstance(value, dict):
+    if isinstance(value, _MAPPINGS):
         return _describe_mapping(value, tree, hint)
     if cls in _SEQUENCES:
         return _describe_sequence(value, tree, hint)
@@ -125,7 +125,7 @@ def _describe_sequence(value: Any, tree: Any, hint: Any) -> Note:
     return note | {"maxlen": value.maxlen} if isinstance(value, deque) else note
 
 
-def _describe_mapping(value: dict[Any, Any], tree: Any, hint: Any) -> Note:
+def _describe_mapping(value: Any, tree: Any, hint: Any) -> Note:
     kind = next(kind for kind in _MAPPINGS if isinstance(value, kind))
     same_keys = kind is dict and isinstance(tree, dict) and tree.keys() == value.keys()
     entries = [
@@ -164,11 +164,13 @@ def restore(note: Note, tree: Any, hint: Any) -> Any:
     if "items" in note:
         items = [at(i, restore, n, _part(tree, i), hint) for i, n in enumerate(note["items"])]
         return deque(items, note["maxlen"]) if kind is deque else kind(items)
-    mapping = defaultdict(_KINDS.get(note.get("factory", ""))) if kind is defaultdict else kind()
+    mapping = {}
     for key_note, item in note["entries"]:
         key = restore(key_note, MISSING, hint)
         mapping[key] = at(str(key), restore, item, _part(tree, key), hint)
-    return mapping
+    if kind is defaultdict:
+        return defaultdict(_KINDS.get(note.get("factory", "")), mapping)
+    return kind(mapping)
 
 
 def _restore_fields(note: Note, tree: Any, cls: Any, hint: Any) -> tuple[dict[str, Any], set[str]]:

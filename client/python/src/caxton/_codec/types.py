@@ -7,6 +7,7 @@ import operator
 import sys
 import types
 import typing
+from annotationlib import Format, get_annotations
 from collections import abc
 from typing import Annotated, Any, TypeVar, get_args, get_origin
 
@@ -52,7 +53,10 @@ def return_type(function: Any) -> Any:
         function = function.func
     if isinstance(function, type):
         return function
-    hint = getattr(function, "__annotations__", {}).get("return", Any)
+    try:
+        hint = getattr(function, "__annotations__", {}).get("return", Any)
+    except NameError:
+        hint = get_annotations(function, format=Format.FORWARDREF).get("return", Any)
     if hint is Any or hint is None or type(hint) is type:
         return hint
     holder = types.SimpleNamespace(__annotations__={"return": hint})
@@ -112,7 +116,9 @@ def is_instance(value: Any, cls: Any) -> bool:
 
 
 def _bind(hint: Any, owner: Any, args: tuple[Any, ...]) -> Any:
-    bound = dict(zip(getattr(owner, "__parameters__", ()), args, strict=False))
+    parameters = getattr(owner, "__parameters__", ())
+    bound = {p: p.__default__ for p in parameters if isinstance(p, TypeVar) and p.has_default()}
+    bound.update(zip(parameters, args, strict=False))
     if isinstance(hint, TypeVar):
         return bound.get(hint, Any)
     if bound and get_origin(hint) and getattr(hint, "__parameters__", ()):
@@ -135,7 +141,36 @@ def fields(cls: Any, args: tuple[Any, ...]) -> dict[str, tuple[Any, bool]] | Non
     else:
         return None
     found = typing.get_type_hints(cls, localns={cls.__name__: cls})
-    return {name: (_bind(found.get(name, Any), cls, args), required[name]) for name in required}
+    generics = [
+        (owner, given, get_annotations(owner, format=Format.FORWARDREF))
+        for owner, given in _lineage(cls, args)
+        if getattr(owner, "__parameters__", ())
+    ]
+
+    def bound(name: str) -> Any:
+        owners = (each[:2] for each in generics if name in each[2])
+        return _bind(found.get(name, Any), *next(owners, (cls, args)))
+
+    return {name: (bound(name), required[name]) for name in required}
+
+
+def extra_items(cls: Any, args: tuple[Any, ...]) -> Any:
+    """Returns the type of a TypedDict's undeclared items, or None if it does not keep them."""
+    for owner, given in _lineage(cls, args) if hasattr(cls, "__required_keys__") else ():
+        extra = getattr(owner, "__extra_items__", typing.NoExtraItems)
+        if getattr(owner, "__closed__", False) or extra is typing.Never:
+            break
+        if extra is not typing.NoExtraItems:
+            return _bind(extra or NONE, owner, given)
+    return None
+
+
+def _lineage(cls: Any, args: tuple[Any, ...]) -> abc.Iterator[tuple[Any, tuple[Any, ...]]]:
+    """Yields the class and its bases, each with the type arguments that it receives."""
+    yield cls, args
+    for base in types.get_original_bases(cls):
+        if isinstance(owner := get_origin(base) or base, type):
+            yield from _lineage(owner, tuple(_bind(each, cls, args) for each in get_args(base)))
 
 
 def variants(members: tuple[Any, ...]) -> dict[str, Any]:

@@ -109,7 +109,7 @@ def _captured(function: FunctionType) -> Iterator[object]:
 
 
 def _field(value: Any, name: object) -> object:
-    if isinstance(value, dict):
+    if isinstance(value, dict | frozendict):
         return value.get(name)
     # The state keeps its value in a slot.
     slot = getattr(value, "_value", None) if name == "value" else None
@@ -143,9 +143,9 @@ def _parts(value: Any) -> Iterator[object]:
         yield hex(value)
     elif isinstance(value, FunctionType | MethodType):
         yield value.__name__
-    elif isinstance(value, list | tuple | dict):
+    elif isinstance(value, list | tuple | dict | frozendict):
         yield len(value)
-        inner = value.items() if isinstance(value, dict) else value
+        inner = value if isinstance(value, list | tuple) else value.items()
     elif isinstance(value, partial):
         inner = value.func, value.args, value.keywords
     elif is_dataclass(value) or hasattr(type(value), "model_fields"):

@@ -19,6 +19,7 @@ from caxton._engine.history import History
 from caxton._engine.order import DeliveryQueue, Stall
 from caxton._engine.scheduler import Scheduler
 from caxton._engine.scope import Operation, Scope, current_scope
+from caxton._engine.spawns import watch_spawns
 from caxton._engine.suspension import Host, Pin
 from caxton._engine.thread_hooks import leave_handler, starter
 from caxton._protocol import Message
@@ -153,5 +154,9 @@ def watch_forks(calling_invocation: Callable[[], Invocation | None]) -> None:
             _continue_run(live)
         leave_handler()
 
+    def is_in_handler() -> bool:
+        return (live := calling_invocation()) is not None and not _forking_scope(live).owner
+
+    watch_spawns(is_in_handler)
     if hasattr(os, "register_at_fork"):
         os.register_at_fork(before=before, after_in_child=in_child)

@@ -199,6 +199,9 @@ def watch_threads() -> None:
         # The threads of a pool outlive the scope that made the pool grow.
         module = getattr(getattr(thread, "_target", None), "__module__", None)
         pooled = module == ThreadPoolExecutor.__module__ or thread.name.startswith("caxton-")
+        if pooled and thread._context is None and current_activity.get():
+            # With `-X thread_inherit_context`, every later job would belong to this run.
+            thread._context = Context()
         context = None if pooled else handler_context()
         if context and (activity := context.get(current_activity)) and not activity.closed:
             thread._caxton_starter, thread._caxton_joiners = context, joiners(time.monotonic())

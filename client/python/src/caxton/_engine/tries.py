@@ -4,6 +4,7 @@ import asyncio
 import inspect
 import sys
 import time
+from annotationlib import Format
 from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
@@ -186,7 +187,9 @@ def _detach(error: BaseException, handled: BaseException | None) -> None:
 
 def _accepts(function: Callable[..., Any], args: tuple[Any, ...]) -> bool:
     try:
-        inspect.signature(function, follow_wrapped=False).bind(*args)
+        inspect.signature(function, follow_wrapped=False, annotation_format=Format.FORWARDREF).bind(
+            *args
+        )
     except (TypeError, ValueError) as error:
         # ValueError means that the function has no signature to inspect.
         return isinstance(error, ValueError)

@@ -62,7 +62,8 @@ def _plain_values(name: str, value: Any) -> Iterator[tuple[str, str | int]]:
     ):
         return
     with suppress(Exception):  # Any object may be in a variable, and other threads may use it.
-        fields = value if type(value) is dict else object.__getattribute__(value, "__dict__")
+        is_mapping = type(value) in (dict, frozendict)
+        fields = value if is_mapping else object.__getattribute__(value, "__dict__")
         for field, part in [*fields.items()] if len(fields) <= _FIELDS_MAX else ():
             if str(field).lower().endswith(_ID_FIELDS) and (plain := _plain(part)):
                 yield f"{name}.{field}", plain[0]

@@ -32,6 +32,7 @@ from pydantic_core import to_json
 from caxton import _codec
 from caxton._agent_owner import _handler, delaying_submitter, join_submitter
 from caxton._approval_text import permits_for, shortened
+from caxton._engine.spawns import reject_if_spawned
 from caxton._engine.thread_hooks import starter
 from caxton._engine.timed_tools import TimedTool
 from caxton._failures.causes import extended
@@ -119,6 +120,7 @@ class CaxtonDurability(BaseDurabilityCapability[Any]):
         self, ctx: RunContext[Any], *, handler: WrapRunHandler
     ) -> AgentRunResult[Any]:
         if self._current_run() is None:
+            reject_if_spawned(self.name)
             # Not an error, because any task may await this thread's reply in an effect.
             if _handler(starter()):
                 log.warning("a replay repeats agent '%s', unless an effect awaits it", self.name)

@@ -17,6 +17,7 @@ from caxton._engine.invocation import current_invocation
 from caxton._engine.keys import escape
 from caxton._engine.operations import Work, call_local, observe, start_local, start_remote
 from caxton._engine.scope import Operation
+from caxton._engine.spawns import warn_if_spawned
 from caxton._engine.thread_keys import owning_call
 from caxton._engine.unwinding import wait_for_tools
 from caxton._protocol import Message, pb
@@ -466,5 +467,7 @@ async def _nothing(entry: Message, data: bytes) -> None:
 
 def current_run() -> Run | None:
     """Returns the run whose handler called this code, if there is one."""
-    live = current_invocation.get()
-    return Run(live, live.grant) if live else None
+    if live := current_invocation.get():
+        return Run(live, live.grant)
+    warn_if_spawned()
+    return None

@@ -12,7 +12,7 @@ import os
 import sysconfig
 from collections.abc import Iterable, Iterator
 from pathlib import Path
-from types import CodeType, FunctionType, MethodType, ModuleType
+from types import CodeType, FunctionType, LazyImportType, MethodType, ModuleType
 from typing import Any
 
 from caxton import KeyedAgent
@@ -82,9 +82,11 @@ def _reachable(pending: list[Any]) -> Iterator[FunctionType]:
             if not value.__code__.co_filename.startswith(_LIBRARIES):
                 yield value
                 names = _names(value.__code__)
-                named = list(map(value.__globals__.get, names))
+                named = [_resolved(value.__globals__.get(name)) for name in names]
                 modules = [vars(each) for each in named if type(each) is ModuleType]
-                pending += named + [module.get(name) for module in modules for name in names]
+                pending += named + [
+                    _resolved(module.get(name)) for module in modules for name in names
+                ]
         elif cls is MethodType:
             pending += [value.__func__, value.__self__]
         elif cls is KeyedAgent:
@@ -94,6 +96,13 @@ def _reachable(pending: list[Any]) -> Iterator[FunctionType]:
         else:
             owner = value if issubclass(cls, type) else cls
             pending += [each for each in vars(owner).values() if type(each) is FunctionType]
+
+
+def _resolved(value: Any) -> Any:
+    # The handler may never use an import that fails.
+    with contextlib.suppress(Exception):
+        return value.resolve() if type(value) is LazyImportType else value
+    return None
 
 
 @functools.lru_cache(maxsize=64)

@@ -89,7 +89,7 @@ def _assigned(code: CodeType) -> set[str]:
 def _fields(value: Any) -> Parts:
     if is_dataclass(type(value)):
         value = {name: getattr(value, name, None) for name in value.__dataclass_fields__}
-    elif not issubclass(type(value), dict):
+    elif not issubclass(type(value), dict | frozendict):
         value = object.__getattribute__(value, "__dict__")
     for name, part in dict(value).items() if len(value) <= ITEMS_MAX else ():
         # Other numbers in an object are usually counters.

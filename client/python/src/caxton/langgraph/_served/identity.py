@@ -50,7 +50,7 @@ def canonical(value: Any) -> str:
         value = dict(value)
     elif is_dataclass(value):
         value = {name: getattr(value, name, None) for name in value.__dataclass_fields__}
-    if isinstance(value, dict):
+    if isinstance(value, dict | frozendict):
         return "{" + ",".join(sorted(map(canonical, value.items()))) + "}"
     if isinstance(value, list | tuple | set | frozenset):
         parts = [*map(canonical, value)]
@@ -72,11 +72,11 @@ def outline(value: Any, depth: int = 3) -> str:
     if issubclass(kind, BaseModel) or is_dataclass(kind):
         names = getattr(kind, "model_fields", None) or getattr(kind, "__dataclass_fields__", ())
         value = {name: getattr(value, name, None) for name in names}
-    elif not issubclass(kind, dict | list | tuple):
+    elif not issubclass(kind, dict | frozendict | list | tuple):
         return kind.__name__
     if not depth or len(value) > ITEMS_MAX:
         return kind.__name__
-    if not issubclass(type(value), dict):
+    if not issubclass(type(value), dict | frozendict):
         return fingerprint([outline(each, depth - 1) for each in value])[:16]
     parts = (outline(key) + outline(each, depth - 1) for key, each in dict(value).items())
     return fingerprint(sorted(parts))[:16]

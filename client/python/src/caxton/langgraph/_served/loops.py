@@ -41,7 +41,9 @@ def variables() -> Variables:
         for name, value in ({n: frame.f_globals.get(n, 0) for n in code.co_names} | own).items():
             is_item = name in own and name not in code.co_freevars and name in items
             with suppress(Exception):  # A variable can hold any object.
-                if (is_list := isinstance(value, list | set | dict | deque)) or is_item:
+                if (
+                    is_list := isinstance(value, list | set | dict | frozendict | deque)
+                ) or is_item:
                     found[f"{depth}/{name}"] = _Variable(
                         value if is_item else None, _mark(value), len(value) if is_list else 0
                     )
@@ -92,12 +94,13 @@ def _mark(value: Any) -> str:
         elif isinstance(each, set | frozenset):
             seen.append(len(each))
         else:
-            if not isinstance(each, dict | list | tuple | deque):
+            if not isinstance(each, dict | frozendict | list | tuple | deque):
                 slots = {name: getattr(each, name, None) for name in getattr(each, "__slots__", ())}
                 each = dict(getattr(each, "__dict__", slots))
             seen.append(len(each))
             parts += islice(
-                each.values() if isinstance(each, dict) else each, _PARTS_MAX - len(parts)
+                each.values() if isinstance(each, dict | frozendict) else each,
+                _PARTS_MAX - len(parts),
             )
     return fingerprint(seen)[:8]
 
