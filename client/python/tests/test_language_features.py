@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 import lazy_helper
 import pytest
 from replays import replay
+
 from caxton import EffectFailed, RunFailed
 
 if TYPE_CHECKING:
