@@ -75,6 +75,9 @@ def _typescript(release, folder):
     if release:
         (package,) = (RELEASED / release).glob("*.tgz")
         _unpack(package, folder / "app/node_modules/caxton-sdk", "--strip-components=1")
+        # The release requires this major version.
+        protobuf = TYPESCRIPT / "node_modules/protobufjs-7"
+        (folder / "app/node_modules/protobufjs").symlink_to(protobuf)
         (folder / "node_modules").symlink_to(TYPESCRIPT / "node_modules")
         program = shutil.copy(program, folder / "app/program.mjs")
     return ["node", program]
