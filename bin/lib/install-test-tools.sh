@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Installs the programs that the tests use, on Debian as root. "bin/test --install" sources this file.
+# Installs the programs that the tests use, on Debian as root. bin/test sources this file.
 # A program that cannot be installed is reported, and the tests that need it are skipped.
 
 has() { PATH=$PATH:/usr/sbin:/sbin command -v "$1" > /dev/null; }
@@ -34,8 +34,19 @@ unpack_programs() {
 # Installs the conda-forge package $2 in target/test-tools/$1, where bin/test looks for program $1.
 install_conda() {
   local prefix=$PWD/target/test-tools/$1
-  [[ -x $prefix/bin/$1 ]] || { has micromamba && micromamba create -q -y -p "$prefix" -c conda-forge "$2"; } ||
+  [[ -x $prefix/bin/$1 && $(cat "$prefix/installed" 2> /dev/null) == "$2" ]] ||
+    { has micromamba && rm -rf "$prefix" && micromamba create -q -y -p "$prefix" -c conda-forge "$2" &&
+      echo "$2" > "$prefix/installed"; } ||
     say "could not install $2 from conda-forge, which needs micromamba"
+}
+
+has_python() { python3 -c 'import sys, ensurepip; sys.exit(sys.version_info < (3, 15))' 2> /dev/null; }
+has_node() { has npm && node -e 'process.exitCode = +(parseInt(process.versions.node) < 26)'; }
+
+# Debian's Python and Node.js are too old for the SDKs.
+use_installed_runtimes() {
+  has_python || PATH=$PWD/target/test-tools/python3/bin:$PATH
+  has_node || PATH=$PWD/target/test-tools/node/bin:$PATH
 }
 
 # $1 is the tier.
@@ -60,15 +71,9 @@ install_test_tools() {
     install_conda javac 'openjdk=25'
     export JAVA_HOME=$PWD/target/test-tools/javac/lib/jvm
   fi
-  # Debian's Python and Node.js are too old for the SDKs.
-  if ! python3 -c 'import sys, ensurepip; sys.exit(sys.version_info < (3, 15))' 2> /dev/null; then
-    install_conda python3 'python=3.15'
-    PATH=$PWD/target/test-tools/python3/bin:$PATH
-  fi
-  if ! has npm || ! node -e 'process.exitCode = +(parseInt(process.versions.node) < 26)'; then
-    install_conda node 'nodejs=26'
-    PATH=$PWD/target/test-tools/node/bin:$PATH
-  fi
+  has_python || install_conda python3 'python=3.15'
+  has_node || install_conda node 'nodejs=26'
+  use_installed_runtimes
   has actionlint || install_conda actionlint actionlint
   if [[ $1 == long ]]; then
     # Debian's rclone is too old to serve a bucket. MinIO adds Object Lock, policies and STS.

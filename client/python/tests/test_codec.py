@@ -56,7 +56,11 @@ class Box[Item = Card]:
 
 
 @dataclass
-class CashBox(Box[Cash]):
+class Shelf[Items = list["Cash"]]:
+    items: Items
+
+
+class Payments(TypedDict, extra_items="Card | Cash"):
     pass
 
 
@@ -77,7 +81,8 @@ class Model(BaseModel):
         ([Cash("1")], list[Card | Cash], '[{"type":"Cash","number":"1"}]'),
         (Tree(b"a", None), Tree[bytes], '{"value":"YQ==","note":null,"children":[]}'),
         (Box(Card("1")), Box, '{"item":{"number":"1"}}'),
-        (CashBox(Cash("1")), CashBox, '{"item":{"number":"1"}}'),
+        (Shelf([Cash("1")]), Shelf, '{"items":[{"number":"1"}]}'),
+        ({"a": Cash("1")}, Payments, '{"a":{"type":"Cash","number":"1"}}'),
         ([Box(Cash("1"))], Boxes, '[{"item":{"number":"1"}}]'),
         ({"name": "a", "to": date(2030, 1, 2)}, OpenRow, '{"name":"a","to":"2030-01-02"}'),
         (

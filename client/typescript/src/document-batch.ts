@@ -4,6 +4,14 @@ import type { Init, pb } from "./protocol/index.js";
 import { millis, type Duration } from "./time.js";
 import { checkPlain } from "./transport/envelopes.js";
 
+/** @internal Keys with different lone surrogates would name the same document. */
+export function wellFormed<T>(key: T): T {
+  if (typeof key !== "string" || key.isWellFormed()) return key;
+  throw new TypeError(
+    `the document key ${JSON.stringify(key)} has half of a character. Cut text between characters`,
+  );
+}
+
 /**
  * Puts and deletes that are applied atomically, and only if all conditions hold.
  * A batch has at most 1,000 keys and 2 MiB. The last put or delete of a key wins.
@@ -27,12 +35,12 @@ export class DocumentBatch {
     const data =
       value instanceof Uint8Array ? Buffer.from(value) : encode(value, `document '${key}'`);
     checkPlain(data, `document '${key}'`);
-    this.#actions.set(key, { value: data, ttlMillis });
+    this.#actions.set(wellFormed(key), { value: data, ttlMillis });
     return this;
   }
 
   delete(key: string): this {
-    this.#actions.set(key, { delete: true });
+    this.#actions.set(wellFormed(key), { delete: true });
     return this;
   }
 
@@ -41,7 +49,7 @@ export class DocumentBatch {
     if (!Number.isSafeInteger(revision) || revision < 0) {
       throw new RangeError(`the revision is ${revision}, but must be an integer of at least 0`);
     }
-    if (!this.#actions.has(key)) this.#actions.set(key, { checkOnly: true });
+    if (!this.#actions.has(key)) this.#actions.set(wellFormed(key), { checkOnly: true });
     this.#revisions.set(key, revision);
     return this;
   }

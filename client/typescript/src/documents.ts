@@ -1,6 +1,6 @@
 import type { Client } from "./client.js";
 import { decode, parse, type Schema } from "./codec.js";
-import { DocumentBatch } from "./document-batch.js";
+import { DocumentBatch, wellFormed } from "./document-batch.js";
 import { withinQuota } from "./engine/pauses.js";
 import { checkOptions } from "./options.js";
 import type { pb } from "./protocol/index.js";
@@ -90,7 +90,9 @@ export class Documents {
   async deletePrefix(prefix: string): Promise<number> {
     let deleted = 0;
     for (;;) {
-      const response = await this.#client.transport.call("PurgeDocuments", { prefix });
+      const response = await this.#client.transport.call("PurgeDocuments", {
+        prefix: wellFormed(prefix),
+      });
       deleted += response.deleted;
       if (!response.more) return deleted;
     }
@@ -105,7 +107,7 @@ export class Documents {
   async getMany(keys: readonly string[]): Promise<Map<string, StoredDocument>> {
     if (typeof keys === "string")
       throw new TypeError("getMany takes an array. Use get for one key");
-    const unread = [...new Set(keys)];
+    const unread = [...new Set(keys)].map(wellFormed);
     const found = new Map<string, StoredDocument>();
     while (unread.length > 0) {
       const request = { keys: unread.splice(0, KEYS_PER_CALL) };
@@ -142,6 +144,7 @@ export class Documents {
   async *#list(prefix: string, options: ScanOptions, keysOnly: boolean) {
     checkOptions(options, ["start", "end", "descending", "limit"]);
     const { start: startKey, end: endKey, descending, limit = Infinity } = options;
+    [prefix, startKey, endKey].forEach(wellFormed);
     if (!(limit >= 0)) throw new RangeError(`limit is ${limit}, but must be at least 0`);
     for (let left = Math.floor(limit), token = ""; left > 0;) {
       const page = { size: Math.min(left, KEYS_PER_CALL), token };

@@ -58,3 +58,16 @@ test("an effect sees buffers and Temporal values in keyed state, but cannot chan
   assert.equal(await read.call("a"), "hi 1");
   await assert.rejects(change.call("a"), /cannot be changed inside a step/);
 });
+
+test("a document key with half of a character is rejected", async (t) => {
+  const { documents } = (await testServer(t)).client();
+  const key = "a😀".slice(0, 2);
+  for (const use of [
+    () => documents.put(key, 1),
+    () => documents.get(key),
+    () => documents.delete(key),
+    () => documents.deletePrefix(key),
+    () => documents.keys(key).next(),
+  ])
+    await assert.rejects(use, /half of a character/);
+});

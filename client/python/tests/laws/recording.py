@@ -43,8 +43,6 @@ class Context:
     """A place in one pass of a handler."""
 
     def __init__(self, run, program):
-        # CPython 3.11 can crash if two threads create the same __dict__, as `copy` would.
-        vars(self)
         self.run = self.root = run
         self.program = program
         self.path = self.speaker = ""

@@ -71,11 +71,16 @@ function findLoss(
 }
 
 /** structuredClone alone would turn a Buffer into a Uint8Array, and reject a Temporal value. */
-export function clone<T>(value: T): T {
+export function clone<T>(value: T, copies = new Map<unknown, object>()): T {
   if (typeof value !== "object" || !value) return value;
   if (Buffer.isBuffer(value)) return Buffer.from(value) as T;
   if (value instanceof LongDecimal || isTemporal(value)) return value;
-  if (Array.isArray(value)) return value.map(clone) as T;
   if (!isContainer(value)) return structuredClone(value);
-  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, clone(item)])) as T;
+  if (!copies.has(value)) {
+    // A spread keeps a field named __proto__.
+    const copy = (Array.isArray(value) ? [...value] : { ...value }) as Record<string, unknown>;
+    copies.set(value, copy);
+    for (const key of Object.keys(copy)) copy[key] = clone(copy[key], copies);
+  }
+  return copies.get(value) as T;
 }

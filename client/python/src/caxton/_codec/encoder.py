@@ -18,6 +18,7 @@ from caxton._codec.types import (
     UNION,
     Mismatch,
     at,
+    extra_items,
     fields,
     is_instance,
     item_types,
@@ -83,10 +84,11 @@ def _composite(value: Any, hint: Any, depth: int, style: Style) -> str:
         return _object(members)
     if isinstance(value, Mapping):
         layout = fields(cls, args) or {}
+        other = extra_items(cls, args) or (args[1] if len(args) == 2 else Any)
         hidden = value.hidden if type(value) is Sparse else None
         for key, item in ({**hidden, **value} if hidden else value).items():
             name = key if isinstance(key, str) else _key(key, args, depth, style)
-            kind = layout[name][0] if name in layout else args[1] if len(args) == 2 else Any
+            kind = layout[name][0] if name in layout else other
             members.append((name, at(name, write, item, kind, depth, style)))
         if style.sort and (cls is not OrderedDict or style.bare):
             members.sort()

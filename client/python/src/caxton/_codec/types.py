@@ -117,8 +117,10 @@ def is_instance(value: Any, cls: Any) -> bool:
 
 def _bind(hint: Any, owner: Any, args: tuple[Any, ...]) -> Any:
     parameters = getattr(owner, "__parameters__", ())
-    bound = {p: p.__default__ for p in parameters if isinstance(p, TypeVar) and p.has_default()}
-    bound.update(zip(parameters, args, strict=False))
+    bound = dict(zip(parameters, args, strict=False))
+    for each in parameters[len(args) :]:
+        if isinstance(each, TypeVar) and each.has_default():
+            bound[each] = _resolved(functools.partial(getattr, each, "__default__"), owner)
     if isinstance(hint, TypeVar):
         return bound.get(hint, Any)
     if bound and get_origin(hint) and getattr(hint, "__parameters__", ()):
@@ -141,36 +143,29 @@ def fields(cls: Any, args: tuple[Any, ...]) -> dict[str, tuple[Any, bool]] | Non
     else:
         return None
     found = typing.get_type_hints(cls, localns={cls.__name__: cls})
-    generics = [
-        (owner, given, get_annotations(owner, format=Format.FORWARDREF))
-        for owner, given in _lineage(cls, args)
-        if getattr(owner, "__parameters__", ())
-    ]
-
-    def bound(name: str) -> Any:
-        owners = (each[:2] for each in generics if name in each[2])
-        return _bind(found.get(name, Any), *next(owners, (cls, args)))
-
-    return {name: (bound(name), required[name]) for name in required}
+    return {name: (_bind(found.get(name, Any), cls, args), required[name]) for name in required}
 
 
+@functools.lru_cache(maxsize=1024)
 def extra_items(cls: Any, args: tuple[Any, ...]) -> Any:
     """Returns the type of a TypedDict's undeclared items, or None if it does not keep them."""
-    for owner, given in _lineage(cls, args) if hasattr(cls, "__required_keys__") else ():
-        extra = getattr(owner, "__extra_items__", typing.NoExtraItems)
-        if getattr(owner, "__closed__", False) or extra is typing.Never:
-            break
-        if extra is not typing.NoExtraItems:
-            return _bind(extra or NONE, owner, given)
-    return None
+    if not hasattr(cls, "__required_keys__") or getattr(cls, "__closed__", False):
+        return None
+    extra = getattr(cls, "__extra_items__", typing.NoExtraItems)
+    if extra is not typing.NoExtraItems:
+        return None if extra is typing.Never else _bind(_resolved(lambda: extra, cls), cls, args)
+    bases = (get_origin(base) or base for base in types.get_original_bases(cls))
+    return next(filter(None, (extra_items(base, ()) for base in bases)), None)
 
 
-def _lineage(cls: Any, args: tuple[Any, ...]) -> abc.Iterator[tuple[Any, tuple[Any, ...]]]:
-    """Yields the class and its bases, each with the type arguments that it receives."""
-    yield cls, args
-    for base in types.get_original_bases(cls):
-        if isinstance(owner := get_origin(base) or base, type):
-            yield from _lineage(owner, tuple(_bind(each, cls, args) for each in get_args(base)))
+def _resolved(get_hint: abc.Callable[[], Any], owner: Any) -> Any:
+    """Resolves the quoted names of a hint that is not an annotation."""
+    try:
+        holder = types.SimpleNamespace(__annotations__={"hint": get_hint()})
+        scope = getattr(sys.modules.get(owner.__module__), "__dict__", {})
+        return typing.get_type_hints(holder, scope, {owner.__name__: owner})["hint"]
+    except NameError:
+        return Any
 
 
 def variants(members: tuple[Any, ...]) -> dict[str, Any]:

@@ -1,6 +1,7 @@
 """Records a session's reads and writes, so that a replay neither sees nor adds later items."""
 
 import inspect
+from annotationlib import Format
 from typing import Any
 
 from agents import OpenAIConversationsSession
@@ -91,7 +92,8 @@ class RecordedSession:
 
     async def _call(self, name: str, wrapper: Any, *args: Any) -> Any:
         method = getattr(self._session, name)
-        extra = {"wrapper": wrapper} if "wrapper" in inspect.signature(method).parameters else {}
+        signature = inspect.signature(method, annotation_format=Format.FORWARDREF)
+        extra = {"wrapper": wrapper} if "wrapper" in signature.parameters else {}
         return await resolved(method(*args, **extra))
 
 
