@@ -60,6 +60,11 @@ class Shelf[Items = list["Cash"]]:
     items: Items
 
 
+@dataclass
+class Pair[First, Rest = list[First]]:
+    rest: Rest
+
+
 class Payments(TypedDict, extra_items="Card | Cash"):
     pass
 
@@ -82,6 +87,7 @@ class Model(BaseModel):
         (Tree(b"a", None), Tree[bytes], '{"value":"YQ==","note":null,"children":[]}'),
         (Box(Card("1")), Box, '{"item":{"number":"1"}}'),
         (Shelf([Cash("1")]), Shelf, '{"items":[{"number":"1"}]}'),
+        (Pair([b"a"]), Pair[bytes], '{"rest":["YQ=="]}'),
         ({"a": Cash("1")}, Payments, '{"a":{"type":"Cash","number":"1"}}'),
         ([Box(Cash("1"))], Boxes, '[{"item":{"number":"1"}}]'),
         ({"name": "a", "to": date(2030, 1, 2)}, OpenRow, '{"name":"a","to":"2030-01-02"}'),

@@ -46,3 +46,16 @@ def test_a_replay_restores_a_list_inside_a_frozendict(app):
         return deps["items"]
 
     assert passes(app, body) == [[1], [1]]
+
+
+def test_a_replay_restores_a_new_frozendict(app):
+    def add(context: RunContext) -> None:
+        context.deps["prices"] |= {"tea": (4, 50)}
+
+    agent = durable(scripted([], ("add",)), add)
+
+    async def body(*_):
+        await answer(agent, deps=(deps := {"prices": frozendict()}))
+        return repr(deps["prices"])
+
+    assert passes(app, body) == ["frozendict({'tea': (4, 50)})"] * 2

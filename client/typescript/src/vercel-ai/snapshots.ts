@@ -1,6 +1,7 @@
 // Finds and applies in-place changes to plain data.
 import { EventEmitter } from "node:events";
 import { isContainer } from "../json.js";
+import { temporalName } from "./values.js";
 
 interface Seen {
   path: unknown[];
@@ -138,6 +139,7 @@ export function isData(root: unknown): boolean {
   for (const each of found) {
     if (each !== Object(each) || [URL, Uint8Array, Error].some((type) => each instanceof type))
       continue;
+    if (temporalName(each)) continue;
     const values = undecided(each);
     const fields = values ? [values] : fieldsOf(each);
     if (!fields) return false;

@@ -4,19 +4,25 @@ import { parse } from "../codec.js";
 import { attempt } from "../failure/responses.js";
 import { isContainer, writeJson } from "../json.js";
 import type { Run } from "../run/run.js";
+import { isTemporal } from "../time.js";
 
 const TAG = "$caxton";
 // In Base64, this stays below an entry's limit of 1 MiB.
 const PART_BYTES = 750_000;
 
+type TemporalClass = { from(text: string): object };
+
 const tagged = (type: string, value?: unknown) => ({ [TAG]: type, value });
 const bytes = (text: string) => new Uint8Array(Buffer.from(text, "base64"));
+// A polyfill's values would come back as other objects, so they remain plain JSON.
+const TEMPORAL = Reflect.get(globalThis, "Temporal") as Record<string, TemporalClass | undefined>;
 const READERS: Record<string, (value: never) => unknown> = {
   undefined: () => undefined,
   number: Number,
   bigint: BigInt,
   Date: (millis: number) => new Date(millis),
   URL: (text: string) => new URL(text),
+  Temporal: ([name, text]: [string, string]) => TEMPORAL[name]!.from(text),
   Buffer: (text: string) => Buffer.from(text, "base64"),
   Uint8Array: bytes,
   ArrayBuffer: (text: string) => bytes(text).buffer,
@@ -36,12 +42,19 @@ export function mapValues<A, B>(object: Record<string, A>, change: (value: A, na
   );
 }
 
+export function temporalName(value: unknown): string | undefined {
+  const name = isTemporal(value) && (value as object).constructor.name;
+  return name && Object.is(TEMPORAL?.[name], (value as object).constructor) ? name : undefined;
+}
+
 export function pack(value: unknown): unknown {
   if (value === undefined) return tagged("undefined");
   if (typeof value === "bigint" || (typeof value === "number" && !Number.isFinite(value)))
     return tagged(typeof value, String(value));
   if (value instanceof Date) return tagged("Date", pack(value.getTime()));
   if (value instanceof URL) return tagged("URL", value.href);
+  if (temporalName(value))
+    return tagged("Temporal", [temporalName(value), JSON.parse(JSON.stringify(value))]);
   if (value instanceof Uint8Array)
     return tagged(
       Buffer.isBuffer(value) ? "Buffer" : "Uint8Array",

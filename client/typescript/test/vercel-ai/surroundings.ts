@@ -101,6 +101,17 @@ cases(0, {
     }
   },
 
+  async "long: a replay restores a tool's Temporal values"({ call }) {
+    const result = await call(async (run) => {
+      const plan = { due: Temporal.ZonedDateTime.from("2027-01-01T09:00[Europe/Paris]") };
+      const { steps } = await use(run, () => (plan.due = plan.due.add({ days: 3 })));
+      replay(run);
+      const output = steps[0]!.toolResults[0]?.output as Temporal.ZonedDateTime;
+      return [plan.due.day, output.timeZoneId];
+    });
+    assert.deepEqual(result, [4, "Europe/Paris"]);
+  },
+
   async "long: a replay notices a new Temporal value and a deferred cleanup"({ call }) {
     const assigning = call(async (run) => {
       let due = Temporal.PlainDate.from("2027-01-01");

@@ -19,7 +19,13 @@ from caxton._agent_context.changes import containers
 from caxton._agent_context.lifetime import defer, exempted, lasting, lasting_among, prepared
 from caxton._agent_context.logins import hidden_in
 from caxton._agent_context.snapshot import Snapshot
-from caxton._agent_context.values import _BUFFERS, Entry, _attributes, _leaf, freeze_graph, is_proxy
+from caxton._agent_context.values import (
+    _BUFFERS,
+    Entry,
+    _attributes,
+    freeze_graph,
+    is_constant,
+)
 from caxton._engine.invocation import Invocation
 
 _MUTABLE = (dict, list, set, deque, *_BUFFERS)
@@ -108,7 +114,7 @@ def _chosen(live: Invocation, parts: dict[str, Part], recorded: frozenset[int]) 
             data.add(id(value))
             hidden.update((id(value), each) for each in hidden_in(value))
     others = (p.value for p in parts.values() if id(p.value) not in data)
-    skip = frozenset(hidden | {id(each) for each in others if not _is_constant(each)})
+    skip = frozenset(hidden | {id(each) for each in others if not is_constant(each)})
     roots: dict[str, object] = {}
     covered = set(recorded)
     for name, part in parts.items():
@@ -126,17 +132,7 @@ def _chosen(live: Invocation, parts: dict[str, Part], recorded: frozenset[int]) 
 
 
 def _is_mutable(live: Invocation, value: Any) -> bool:
-    return issubclass(type(value), _MUTABLE) or (
-        _is_record(live, value) and not _is_constant(value)
-    )
-
-
-def _is_constant(value: Any) -> bool:
-    if is_proxy(value):
-        return False
-    if isinstance(value, tuple | frozenset):
-        return all(map(_is_constant, value))
-    return value is None or (not isinstance(value, _BUFFERS) and bool(_leaf(value, "")))
+    return issubclass(type(value), _MUTABLE) or (_is_record(live, value) and not is_constant(value))
 
 
 @cache

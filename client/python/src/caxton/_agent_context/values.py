@@ -211,6 +211,16 @@ def is_proxy(value: object) -> bool:
     return type(value) in ProxyTypes
 
 
+def is_constant(value: Any) -> bool:
+    if is_proxy(value):
+        return False
+    if type(value) is frozendict:
+        return all(map(is_constant, value.items()))
+    if isinstance(value, tuple | frozenset):
+        return all(map(is_constant, value))
+    return value is None or (not isinstance(value, _BUFFERS) and bool(_leaf(value, "")))
+
+
 def _is_dead(proxy: object) -> bool:
     try:
         return not proxy.__class__
@@ -221,7 +231,8 @@ def _is_dead(proxy: object) -> bool:
 @lru_cache(maxsize=1024)
 def _may_be_leaf(cls: Any) -> bool:
     return issubclass(
-        cls, (*_SCALARS, *_TEXTS, *_PRINTED, *_BUFFERS, Enum, AnyUrl, range, BaseException)
+        cls,
+        (*_SCALARS, *_TEXTS, *_PRINTED, *_BUFFERS, Enum, AnyUrl, range, BaseException, frozendict),
     )
 
 
@@ -241,6 +252,8 @@ def _leaf(value: Any, name: str) -> Any:
         return ["enum", name, freeze(value.value)]
     if cls in _PRINTED or isinstance(value, AnyUrl):
         return ["printed", name, str(value)]
+    if cls is frozendict and is_constant(value):
+        return ["frozendict", name, [[freeze(k), freeze(v)] for k, v in value.items()]]
     if cls is range:
         return ["range", name, [value.start, value.stop, value.step]]
     if cls is bytearray:
@@ -279,6 +292,8 @@ def _thawed(kind: str, name: str, content: Any) -> Any:
         return None
     if kind == "error":
         return causes.rebuild(*content)
+    if kind == "frozendict":
+        return frozendict((thaw(key), thaw(each)) for key, each in content)
     if kind == "range":
         return range(*content)
     if kind in ("float", "bytes"):

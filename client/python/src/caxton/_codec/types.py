@@ -118,9 +118,16 @@ def is_instance(value: Any, cls: Any) -> bool:
 def _bind(hint: Any, owner: Any, args: tuple[Any, ...]) -> Any:
     parameters = getattr(owner, "__parameters__", ())
     bound = dict(zip(parameters, args, strict=False))
-    for each in parameters[len(args) :]:
+    for each in parameters:
         if isinstance(each, TypeVar) and each.has_default():
-            bound[each] = _resolved(functools.partial(getattr, each, "__default__"), owner)
+            default = _resolved(functools.partial(getattr, each, "__default__"), owner)
+            # A subscription fills in a default without binding the earlier parameters in it.
+            if bound.get(each, default) == default:
+                bound[each] = _substituted(default, bound)
+    return _substituted(hint, bound)
+
+
+def _substituted(hint: Any, bound: dict[Any, Any]) -> Any:
     if isinstance(hint, TypeVar):
         return bound.get(hint, Any)
     if bound and get_origin(hint) and getattr(hint, "__parameters__", ()):

@@ -10,7 +10,7 @@ from typing import Any
 
 from caxton._codec.records import class_of, field_types, is_record, is_response, origin
 from caxton._codec.syntax import Sparse
-from caxton._codec.types import NONE, Mismatch, alternatives, at, is_instance
+from caxton._codec.types import NONE, Mismatch, alternatives, at, extra_items, is_instance
 from caxton._codec.withheld import is_withheld
 from caxton._log import log
 
@@ -62,6 +62,7 @@ def _check_parts(value: Any, kind: Any, args: tuple[Any, ...]) -> None:
                 at(name, _check, item, hint)
     elif isinstance(value, abc.Mapping):
         (keys, items), named = (*args, Any, Any)[:2], field_types(kind)
+        items = extra_items(kind, args) or items
         for key, item in value.items():
             if type(key) is not str and keys in (Any, str):
                 raise Mismatch(f"a key of type {type(key).__name__} is read back as a string")
