@@ -6,6 +6,7 @@ import { watchRaces } from "./races.js";
 import { containRejections } from "./rejections.js";
 import { current } from "./scope.js";
 import type { Timeout } from "./timers.js";
+import { watchResolvers } from "./wrappers.js";
 
 const resourceCallbacks = {
   trackPromises: false,
@@ -36,6 +37,7 @@ export function watchHandlers(): Promise<void> {
   if (installed) return installed;
   createHook(resourceCallbacks).enable();
   watchRaces();
+  watchResolvers();
   watchAborts();
   containRejections();
   return (installed = bindJobQueues((timer) => watch("Timeout", timer)));
