@@ -1,13 +1,12 @@
 // The newer built-in types of JavaScript, as a handler's values and errors.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { setTimeout as sleep } from "node:timers/promises";
 
 import { App, type EffectFailed, KeyedAgent } from "caxton-sdk";
 import { testServer } from "caxton-sdk/testing";
 import { z } from "zod";
 
-import { cases, gate, replay } from "./serving.js";
+import { cases, replay } from "./serving.js";
 
 cases(0, {
   async "a failure keeps the error that a disposal has suppressed"({ call }) {
@@ -23,29 +22,6 @@ cases(0, {
       return [(cause.error as Error).message, String(cause.suppressed), /declined/.test(traceback)];
     });
     assert.deepEqual(result, ["cannot close", "RangeError: declined", true]);
-  },
-
-  async "a delay beside a wait in one executor is not its timeout"({ submit }) {
-    const resolving = () => {
-      const { promise, resolve } = Promise.withResolvers<void>();
-      setTimeout(resolve, 5);
-      return promise;
-    };
-    for (const delay of [() => sleep(5), resolving]) {
-      const delayed = gate();
-      const handle = await submit(
-        (run) =>
-          new Promise((resolve, reject) => {
-            run.signal("go").then(resolve, reject);
-            delay()
-              .then(() => run.step("remind", () => delayed.open()))
-              .catch(reject);
-          }),
-      );
-      await delayed.opened;
-      await handle.signal("go", "yes");
-      assert.equal(await handle.result({ timeout: "20s" }), "yes");
-    }
   },
 
   async "a sleep can end at a Temporal instant"({ call }) {

@@ -6,7 +6,6 @@ import { watchRaces } from "./races.js";
 import { containRejections } from "./rejections.js";
 import { current } from "./scope.js";
 import type { Timeout } from "./timers.js";
-import { watchResolvers } from "./wrappers.js";
 
 const resourceCallbacks = {
   trackPromises: false,
@@ -37,7 +36,6 @@ export function watchHandlers(): Promise<void> {
   if (installed) return installed;
   createHook(resourceCallbacks).enable();
   watchRaces();
-  watchResolvers();
   watchAborts();
   containRejections();
   return (installed = bindJobQueues((timer) => watch("Timeout", timer)));

@@ -4,7 +4,17 @@ import { FinalFailure } from "../errors.js";
 import { pb } from "../protocol/index.js";
 import { now } from "../time.js";
 import { current, type Operation, type Rival, type Scope } from "./scope.js";
-import { executorPlace } from "./wrappers.js";
+import {
+  executorPlace,
+  findHelpers,
+  isBuiltIn,
+  isInPromiseMethod,
+  resolvedBy,
+  settlesPromise,
+  watchResolvers,
+} from "./wrappers.js";
+
+type Callback = (value: unknown) => unknown;
 
 /** Who would see the value of a promise. */
 class Interest {
@@ -22,6 +32,15 @@ class Interest {
   readIn?: string;
   /** It also has a reader outside any wrapper. */
   shared = false;
+  readers = 0;
+
+  /** One of the readers can no longer pass a value on. */
+  leave(): void {
+    if (--this.readers > 0) return;
+    this.read = this.shared = false;
+    this.races ??= 0;
+    this.changed?.();
+  }
 
   giveUp(): void {
     this.races = 0;
@@ -71,6 +90,7 @@ export function watchRaces(): void {
     );
     Reflect.set(Promise, name, wrapped);
   }
+  watchResolvers(() => waits.has(current.getStore()!));
 }
 
 /** Calls `changed` when a wait's promise may have lost its last reader or gained a new one. */
@@ -87,10 +107,12 @@ export function watchSignal(
     changed(interest.lost);
   };
   scope.timers!.signal = interest;
+  const wrap = watchWrappers(scope, operation, interest);
   Reflect.defineProperty(promise, "then", {
-    value(...callbacks: Parameters<Promise<unknown>["then"]>) {
-      const derived = Promise.prototype.then.apply(promise, callbacks);
-      if (callbacks[0]?.length === 0) tags.add(derived);
+    value(fulfilled?: Callback, rejected?: Callback) {
+      const reader = fulfilled?.length && !subscribing ? wrap(fulfilled) : fulfilled;
+      const derived = Promise.prototype.then.call(promise, reader, rejected);
+      if (fulfilled?.length === 0) tags.add(derived);
       return derived;
     },
   });
@@ -102,6 +124,28 @@ export function watchSignal(
   if (last && !last.delivered && !use?.read && use?.races === undefined)
     operation.signal!.turn = last.signal!.turn;
   named.last = [operation, interest];
+}
+
+/** Returns a function that follows a callback of `then` to the promise that it passes a signal to. */
+function watchWrappers(scope: Scope, operation: Operation, interest: Interest) {
+  const promiseOfHelper = findHelpers();
+  return (callback: Callback): Callback => {
+    const resolved = resolvedBy(callback);
+    const wrapper = resolved ?? (isBuiltIn(callback) ? undefined : promiseOfHelper());
+    if (wrapper) {
+      // A helper's own callback may also do something else, so only a timeout ends its interest.
+      const settled = () => (resolved || rivalIn(scope) === "deadline") && interest.leave();
+      wrapper.then(settled, settled);
+    }
+    if (wrapper || !isBuiltIn(callback) || !executorPlace() || isInPromiseMethod()) return callback;
+    // An executor's promise cannot be found from its resolver, so a loss shows only afterwards.
+    return (value) => {
+      if (settlesPromise(() => callback(value))) return;
+      interest.leave();
+      interest.missed = interest.lost;
+      if (interest.missed) waitsFor(scope, operation).missed = [operation, interest];
+    };
+  };
 }
 
 /** Marks the promise as lost, if it is a wait for a signal. */
@@ -199,6 +243,7 @@ function track(promise: Promise<unknown>): Interest {
     get() {
       if (!subscribing) {
         interest.read = true;
+        interest.readers++;
         interest.missed = false;
         interest.changed?.();
       }
