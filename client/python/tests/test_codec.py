@@ -4,7 +4,7 @@ from dataclasses import dataclass, field
 from datetime import UTC, date, datetime, timedelta
 from decimal import Decimal
 from enum import Enum
-from typing import Any, Generic, Literal, NamedTuple, TypedDict, TypeVar
+from typing import Annotated, Any, Generic, Literal, NamedTuple, TypedDict, TypeVar
 from uuid import UUID
 
 import pytest
@@ -69,6 +69,19 @@ class Payments(TypedDict, extra_items="Card | Cash"):
     pass
 
 
+class Extras[Item = int](TypedDict, extra_items=Item):
+    pass
+
+
+class Days(Extras[date]):
+    pass
+
+
+class Weights(BaseModel):
+    by_name: dict[str, Annotated[float, {"unit": "kg"}]]
+    note: Any = None
+
+
 type Boxes[Item = Cash] = list[Box[Item]]
 
 
@@ -89,6 +102,8 @@ class Model(BaseModel):
         (Shelf([Cash("1")]), Shelf, '{"items":[{"number":"1"}]}'),
         (Pair([b"a"]), Pair[bytes], '{"rest":["YQ=="]}'),
         ({"a": Cash("1")}, Payments, '{"a":{"type":"Cash","number":"1"}}'),
+        ({"a": date(2030, 1, 2)}, Days, '{"a":"2030-01-02"}'),
+        (Weights(by_name={"a": 1.5}, note=None), Weights, '{"by_name":{"a":1.5},"note":null}'),
         ([Box(Cash("1"))], Boxes, '[{"item":{"number":"1"}}]'),
         ({"name": "a", "to": date(2030, 1, 2)}, OpenRow, '{"name":"a","to":"2030-01-02"}'),
         (

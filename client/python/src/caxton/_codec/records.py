@@ -5,7 +5,7 @@ import functools
 from collections import abc, deque
 from typing import Any
 
-from caxton._codec.types import SCALARS, fields
+from caxton._codec.types import SCALARS, cache_by_hint, fields
 
 MISSING: Any = dataclasses.MISSING
 
@@ -40,7 +40,7 @@ def is_secret(cls: Any) -> bool:
     return hasattr(cls, "get_secret_value")
 
 
-@functools.lru_cache(maxsize=1024)
+@cache_by_hint
 def field_types(cls: Any, args: tuple[Any, ...] = ()) -> dict[str, Any]:
     if hasattr(cls, "__pydantic_fields__"):
         if is_model(cls) and not getattr(cls, "__pydantic_fields_complete__", True):

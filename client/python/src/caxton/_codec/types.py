@@ -135,7 +135,20 @@ def _substituted(hint: Any, bound: dict[Any, Any]) -> Any:
     return hint
 
 
-@functools.lru_cache(maxsize=1024)
+def cache_by_hint[**P, R](function: abc.Callable[P, R]) -> abc.Callable[P, R]:
+    """Skips the cache for a hint that has no hash, as the metadata of Annotated may cause."""
+    cached: Any = functools.lru_cache(maxsize=1024)(function)
+
+    def call(*args: P.args, **options: P.kwargs) -> R:
+        try:
+            return typing.cast(R, cached(*args, **options))
+        except TypeError:
+            return function(*args, **options)
+
+    return call
+
+
+@cache_by_hint
 def fields(cls: Any, args: tuple[Any, ...]) -> dict[str, tuple[Any, bool]] | None:
     """Returns each field's type and whether it is required, or None if this is not a record."""
     if dataclasses.is_dataclass(cls):
@@ -153,7 +166,7 @@ def fields(cls: Any, args: tuple[Any, ...]) -> dict[str, tuple[Any, bool]] | Non
     return {name: (_bind(found.get(name, Any), cls, args), required[name]) for name in required}
 
 
-@functools.lru_cache(maxsize=1024)
+@cache_by_hint
 def extra_items(cls: Any, args: tuple[Any, ...]) -> Any:
     """Returns the type of a TypedDict's undeclared items, or None if it does not keep them."""
     if not hasattr(cls, "__required_keys__") or getattr(cls, "__closed__", False):
@@ -161,8 +174,8 @@ def extra_items(cls: Any, args: tuple[Any, ...]) -> Any:
     extra = getattr(cls, "__extra_items__", typing.NoExtraItems)
     if extra is not typing.NoExtraItems:
         return None if extra is typing.Never else _bind(_resolved(lambda: extra, cls), cls, args)
-    bases = (get_origin(base) or base for base in types.get_original_bases(cls))
-    return next(filter(None, (extra_items(base, ()) for base in bases)), None)
+    bases = (split(_bind(base, cls, args)) for base in types.get_original_bases(cls))
+    return next(filter(None, (extra_items(*base) for base in bases)), None)
 
 
 def _resolved(get_hint: abc.Callable[[], Any], owner: Any) -> Any:
@@ -194,7 +207,7 @@ def item_types(cls: Any, args: tuple[Any, ...], count: int) -> tuple[Any, ...]:
     return (args[0] if args else Any,) * count
 
 
-@functools.lru_cache(maxsize=1024)
+@cache_by_hint
 def pydantic_adapter(cls: Any, *alternatives: Any) -> Any:
     """Returns None unless the class is one of Pydantic's. Pydantic is never imported here."""
     if hasattr(cls, "__pydantic_validator__") or hasattr(cls, "__get_pydantic_core_schema__"):
