@@ -6,7 +6,7 @@ import type { Run } from "caxton-sdk";
 
 import { cases, replay } from "./serving.js";
 
-type Wrapper = (wait: Promise<unknown>, run: Run) => Promise<unknown>;
+type Wrapper = (begin: () => Promise<unknown>, millis: number, run: Run) => Promise<unknown>;
 
 function delay(millis: number) {
   const { promise, resolve } = Promise.withResolvers<void>();
@@ -14,33 +14,35 @@ function delay(millis: number) {
   return promise;
 }
 
-const deadlines: Record<string, (expire: () => void, run: Run) => unknown> = {
-  timer: (expire) => setTimeout(expire, 20),
-  delay: (expire) => delay(20).then(expire),
-  "delay of Node.js": (expire) => sleep(20).then(expire),
-  sleep: (expire, run) => run.sleep("deadline", 20).then(expire),
+const deadlines: Record<string, (expire: () => void, millis: number, run: Run) => unknown> = {
+  timer: (expire, millis) => setTimeout(expire, millis),
+  delay: (expire, millis) => delay(millis).then(expire),
+  "delay of Node.js": (expire, millis) => sleep(millis).then(expire),
+  sleep: (expire, millis, run) => run.sleep(`deadline-${millis}`, millis).then(expire),
 };
 
-const recognized = Object.entries(deadlines).flatMap(([name, deadline]): [string, Wrapper][] => [
-  [
-    `its resolver and a ${name}`,
-    (wait, run) => {
-      const { promise, resolve, reject } = Promise.withResolvers();
-      wait.then(resolve, reject);
-      deadline(() => reject(new Error("late")), run);
-      return promise.catch(() => "late");
-    },
-  ],
-  [
-    `a callback and a ${name}`,
-    (wait, run) => {
-      const { promise, resolve, reject } = Promise.withResolvers();
-      deadline(() => resolve("late"), run);
-      wait.then((payload) => resolve({ payload }), reject);
-      return promise;
-    },
-  ],
-]);
+const wrappers: Record<string, Wrapper> = {
+  "an executor that reads first": (begin, millis) =>
+    new Promise((resolve, reject) => {
+      begin().then((payload) => (clearTimeout(timer), resolve(payload)), reject);
+      const timer = setTimeout(resolve, millis, "late");
+    }),
+  "an executor that sets its timer first": (begin, millis) =>
+    new Promise((resolve, reject) => {
+      const timer = setTimeout(resolve, millis, "late");
+      begin()
+        .finally(() => clearTimeout(timer))
+        .then(resolve, reject);
+    }),
+};
+const executors = Object.entries(wrappers);
+for (const [name, deadline] of Object.entries(deadlines))
+  wrappers[`withResolvers and a ${name}`] = (begin, millis, run) => {
+    const { promise, resolve, reject } = Promise.withResolvers();
+    deadline(() => reject(new Error("late")), millis, run);
+    begin().then(resolve).catch(reject);
+    return promise.catch(() => "late");
+  };
 
 /** Each of these reads its signal after a timer has settled another promise. */
 const readers: Record<string, (run: Run, remind: () => Promise<unknown>) => Promise<unknown>> = {
@@ -54,37 +56,38 @@ const readers: Record<string, (run: Run, remind: () => Promise<unknown>) => Prom
       run.signal("x").then(resolve, reject);
       sleep(5).then(remind).catch(reject);
     }),
-  async "a listener beside the handler's own delay"(run, remind) {
-    const wait = run.signal("x");
-    const { promise, resolve } = Promise.withResolvers<void>();
-    setTimeout(resolve, 5);
-    const other = delay(5);
-    const read = wait.then((payload) => payload);
-    await Promise.all([promise, other]);
+  "an executor with a reminder": (run, remind) =>
+    new Promise((resolve, reject) => {
+      setTimeout(() => void remind().catch(reject), 5);
+      run.signal("x").then(resolve, reject);
+    }),
+  async "a listener beside a delay"(run, remind) {
+    const read = run.signal("x").then((payload) => payload);
+    await delay(5);
     await remind();
     return read;
   },
-  async "a listener that is added after an await"(run, remind) {
+  async "the promise that follows a settled resolver"(run, remind) {
+    const { promise, resolve } = Promise.withResolvers();
     const wait = run.signal("x");
-    await run.step("prepare", () => 0);
-    const { promise, resolve } = Promise.withResolvers<void>();
+    const passed = wait.then(resolve);
     setTimeout(resolve, 5);
-    const read = wait.then((payload) => payload);
     await promise;
     await remind();
-    return read;
+    await passed;
+    return wait;
   },
-  "a helper with a delay": (run, remind) =>
-    ((wait) => {
-      const { promise, resolve, reject } = Promise.withResolvers();
-      delay(5).then(remind).catch(reject);
-      wait.then((payload) => resolve(payload), reject);
-      return promise;
-    })(run.signal("x")),
+  "a rejecting resolver in an executor": (run, remind) =>
+    new Promise((resolve, reject) => {
+      const stop = Promise.withResolvers();
+      void run.signal("x").then(stop.reject);
+      stop.promise.catch(resolve);
+      remind().catch(reject);
+    }),
   async "a second reader"(run, remind) {
     const wait = run.signal("x");
     const read = wait.then((payload) => payload);
-    await recognized[0]![1](wait, run);
+    await wrappers["withResolvers and a timer"]!(() => wait, 5, run);
     await remind();
     return read;
   },
@@ -107,10 +110,10 @@ const readers: Record<string, (run: Run, remind: () => Promise<unknown>) => Prom
 
 for (const cachedRuns of [0, 10])
   cases(cachedRuns, {
-    async "a wait in a promise from withResolvers consumes no signal after its timeout"(fixture) {
-      for (const [name, wrapper] of recognized) {
+    async "a wrapped wait consumes no signal after its timeout"(fixture) {
+      for (const [name, wrapper] of Object.entries(wrappers)) {
         const result = await fixture.call(async (run) => {
-          const first = await wrapper(run.signal("x"), run);
+          const first = await wrapper(() => run.signal("x"), 20, run);
           await run.step("send", () => fixture.signal(run, "x", 7));
           replay(run);
           return [first, await run.signal("again", { name: "x", timeout: "5s" })];
@@ -119,12 +122,34 @@ for (const cachedRuns of [0, 10])
       }
     },
 
+    async "a timeout leaves the other waits of its helper alone"({ call, signal }) {
+      for (const [name, wrapper] of executors)
+        for (const order of [
+          ["x", "y"],
+          ["y", "x"],
+        ])
+          for (const prepared of [false, true]) {
+            const result = await call(async (run) => {
+              const waits = new Map(prepared ? order.map((key) => [key, run.signal(key)]) : []);
+              const limited = order.map((key) =>
+                wrapper(() => waits.get(key) ?? run.signal(key), key === "x" ? 5000 : 20, run),
+              );
+              const late = await limited[order.indexOf("y")];
+              await run.step("send", () => Promise.all([signal(run, "y", 1), signal(run, "x", 2)]));
+              const seen = [late, await limited[order.indexOf("x")]];
+              replay(run);
+              return [...seen, await run.signal("again", { name: "y", timeout: "5s" })];
+            });
+            assert.deepEqual(result, ["late", 2, 1], `${name}: ${order.join()} ${prepared}`);
+          }
+    },
+
     async "an executor that drops a signal after its timeout fails the run"({ call, signal }) {
       for (const name of ["delay", "delay of Node.js", "sleep"]) {
         const dropping = call(async (run) => {
           await new Promise((resolve, reject) => {
             run.signal("x").then(resolve, reject);
-            deadlines[name]!(() => resolve("late"), run);
+            deadlines[name]!(() => resolve("late"), 20, run);
           });
           await run.step("send", () => signal(run, "x", 7));
           await run.sleep("rest", 20);
@@ -139,6 +164,7 @@ for (const cachedRuns of [0, 10])
         const result = await call(async (run) => {
           const first = await reader(run, () => run.step("remind", () => signal(run, "x", 1)));
           await run.step("send", () => signal(run, "x", 2));
+          replay(run);
           return [first, await run.signal("again", { name: "x" })];
         });
         assert.deepEqual(result, [1, 2], name);

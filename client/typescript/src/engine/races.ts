@@ -5,19 +5,18 @@ import { pb } from "../protocol/index.js";
 import { now } from "../time.js";
 import { current, type Operation, type Rival, type Scope } from "./scope.js";
 import {
-  executorPlace,
-  findHelpers,
-  isBuiltIn,
-  isInPromiseMethod,
-  resolvedBy,
+  type Executor,
+  isResolver,
+  promisesByResolver,
   settlesPromise,
   watchResolvers,
+  type Wrapped,
 } from "./wrappers.js";
 
 type Callback = (value: unknown) => unknown;
 
 /** Who would see the value of a promise. */
-class Interest {
+class Interest implements Wrapped {
   /** The undecided races, or undefined if it has entered none. */
   races?: number;
   /** Something other than a race has subscribed to it. */
@@ -28,10 +27,10 @@ class Interest {
   lostTo?: Rival;
   decided = 0;
   changed?: () => void;
-  /** The place of the promise that wraps it. */
-  readIn?: string;
+  readIn?: Executor;
   /** It also has a reader outside any wrapper. */
   shared = false;
+  /** `finally` and the combinators count twice, so their functions never pass for the only reader. */
   readers = 0;
 
   /** One of the readers can no longer pass a value on. */
@@ -90,7 +89,7 @@ export function watchRaces(): void {
     );
     Reflect.set(Promise, name, wrapped);
   }
-  watchResolvers(() => waits.has(current.getStore()!));
+  watchResolvers(() => current.getStore() !== undefined);
 }
 
 /** Calls `changed` when a wait's promise may have lost its last reader or gained a new one. */
@@ -101,17 +100,21 @@ export function watchSignal(
   changed: (lost: boolean) => void,
 ): void {
   const interest = track(promise);
+  const { executors } = scope.timers!;
+  executors.waits.add(interest);
   interest.changed = () => {
-    interest.readIn = interest.read ? executorPlace() : undefined;
+    interest.readIn = interest.read ? executors.running(interest) : undefined;
     interest.shared ||= interest.read && !interest.readIn;
     changed(interest.lost);
   };
-  scope.timers!.signal = interest;
-  const wrap = watchWrappers(scope, operation, interest);
   Reflect.defineProperty(promise, "then", {
     value(fulfilled?: Callback, rejected?: Callback) {
-      const reader = fulfilled?.length && !subscribing ? wrap(fulfilled) : fulfilled;
+      const resolver = !subscribing && isResolver(fulfilled) && fulfilled;
+      const wrapper = resolver && promisesByResolver.get(resolver);
+      const unknown = resolver && !wrapper && executors.running();
+      const reader = unknown ? noteIfIgnored(resolver, named, operation, interest) : fulfilled;
       const derived = Promise.prototype.then.call(promise, reader, rejected);
+      if (wrapper) leaveWith(wrapper, promise, derived);
       if (fulfilled?.length === 0) tags.add(derived);
       return derived;
     },
@@ -126,26 +129,31 @@ export function watchSignal(
   named.last = [operation, interest];
 }
 
-/** Returns a function that follows a callback of `then` to the promise that it passes a signal to. */
-function watchWrappers(scope: Scope, operation: Operation, interest: Interest) {
-  const promiseOfHelper = findHelpers();
-  return (callback: Callback): Callback => {
-    const resolved = resolvedBy(callback);
-    const wrapper = resolved ?? (isBuiltIn(callback) ? undefined : promiseOfHelper());
-    if (wrapper) {
-      // A helper's own callback may also do something else, so only a timeout ends its interest.
-      const settled = () => (resolved || rivalIn(scope) === "deadline") && interest.leave();
-      wrapper.then(settled, settled);
-    }
-    if (wrapper || !isBuiltIn(callback) || !executorPlace() || isInPromiseMethod()) return callback;
-    // An executor's promise cannot be found from its resolver, so a loss shows only afterwards.
-    return (value) => {
-      if (settlesPromise(() => callback(value))) return;
+/** An executor's promise cannot be found from its resolver, so a loss shows only afterwards. */
+function noteIfIgnored(
+  resolver: Callback,
+  named: Waits,
+  operation: Operation,
+  interest: Interest,
+): Callback {
+  return (value) => {
+    let result: unknown;
+    if (!settlesPromise(() => (result = resolver(value)))) {
       interest.leave();
       interest.missed = interest.lost;
-      if (interest.missed) waitsFor(scope, operation).missed = [operation, interest];
-    };
+      if (interest.missed) named.missed = [operation, interest];
+    }
+    return result;
   };
+}
+
+/** The resolver of a settled promise ignores a signal. Only a later reader of `derived` needs one. */
+function leaveWith(wrapper: Promise<unknown>, wait: Promise<unknown>, derived: Promise<unknown>) {
+  const leave = () => {
+    interests.get(wait)!.leave();
+    Reflect.defineProperty(derived, "constructor", { get: () => wait.constructor });
+  };
+  wrapper.then(leave, leave);
 }
 
 /** Marks the promise as lost, if it is a wait for a signal. */

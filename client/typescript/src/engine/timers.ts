@@ -5,7 +5,7 @@ import type { Latch } from "../latch.js";
 import type { History } from "./history.js";
 import type { Item } from "./journal.js";
 import { type Site, TimerSites } from "./timer-sites.js";
-import { executorPlace, settlesPromise } from "./wrappers.js";
+import { Executors } from "./wrappers.js";
 
 const PREFIX = "caxton-timer-";
 // Polling loops and timeouts that are never cleared must not use up the run's entries.
@@ -66,8 +66,8 @@ interface Engine {
 export class Timers {
   /** The write of the last marker, on which later entries may depend. */
   written?: Latch;
-  /** The wait for a signal that the code has just begun, and that a new timer may limit. */
-  signal?: { readIn?: string; giveUp(): void };
+  /** A timer that is set in one of these may limit a wait for a signal. */
+  readonly executors = new Executors();
   /** The code is reacting to the end of a timer. */
   isRinging = false;
   readonly #pending = new Set<Timeout>();
@@ -116,16 +116,16 @@ export class Timers {
     const peers = this.#peers;
     const index = peers.count++;
     if (isRound(millis)) this.#equals.set(millis, this.#countEquals(millis) + 1);
-    const wait = this.signal;
-    const place = wait && executorPlace();
+    const executor = this.executors.running();
     const call = () => {
       this.#pending.delete(timer);
       // A replay has cleared the timer, but its owner can still refresh it.
       Object.assign(timer, { _onTimeout: callback, _idleTimeout: millis, _timerArgs: args });
       this.isRinging = true;
       const ring = () => callback.apply(timer, args ?? []);
-      if (!place || place !== wait.readIn) ring();
-      else if (settlesPromise(ring)) wait.giveUp();
+      this.executors.clear();
+      if (executor) executor.ring(ring);
+      else ring();
     };
     const watched = this.#recorded && { timer, millis, end: AsyncResource.bind(call) };
     const site = (this.#sites ??= new TimerSites()).add(watched);
@@ -171,7 +171,7 @@ export class Timers {
   /** Call this before the handler begins an operation or observes an outcome. */
   before(event: "begun" | "delivered" | "inserted", key: string): void {
     this.#flush();
-    this.signal = undefined;
+    if (event === "delivered") this.executors.clear();
     this.isRinging = false;
     // An operation that new code has added must not move the recorded timers.
     if (event === "inserted") {

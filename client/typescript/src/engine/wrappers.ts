@@ -1,63 +1,79 @@
 // Recognises a timeout that is built from a new promise, a timer and `then` instead of a race.
+import { types } from "node:util";
 import { promiseHooks } from "node:v8";
 import { readStack } from "./call-sites.js";
 
-const FRAMES_MAX = 20;
-// The lines before it are the title, `readStack`, `frames`, the proxy and the proxy's caller.
-const CALLER_FRAME = 5;
-
-const frames = () => readStack(FRAMES_MAX).split("\n");
+const FRAMES_MAX = 24;
 
 /** A timer that settles one of these is only a delay, even if it was set inside an executor. */
 const withoutExecutor = new WeakSet<object>();
+export const promisesByResolver = new WeakMap<object, Promise<unknown>>();
 
-const byResolver = new WeakMap<object, Promise<unknown>>();
-/** The promises that running functions have created, by the place from which each was called. */
-const byCaller = new Map<string, Promise<unknown>>();
-
-export function watchResolvers(usesSignals: () => boolean): void {
+export function watchResolvers(isInHandler: () => boolean): void {
   Promise.withResolvers = new Proxy(Reflect.get(Promise, "withResolvers"), {
     apply(plain, self) {
-      const resolvers = plain.call(self);
-      withoutExecutor.add(resolvers.promise);
-      byResolver.set(resolvers.resolve, resolvers.promise);
-      const caller = usesSignals() && frames()[CALLER_FRAME];
-      // A function that continues after an `await` has no caller.
-      if (!caller || /at async |\bnode:/.test(caller)) return resolvers;
-      if (byCaller.set(caller, resolvers.promise).size === 1)
-        void Promise.resolve().then(() => byCaller.clear());
-      return resolvers;
+      const made = plain.call(self);
+      if (isInHandler()) {
+        withoutExecutor.add(made.promise);
+        promisesByResolver.set(made.resolve, made.promise).set(made.reject, made.promise);
+      }
+      return made;
     },
   });
 }
 
-/** Returns the promise from `withResolvers` that this function resolves. */
-export function resolvedBy(callback: object): Promise<unknown> | undefined {
-  return byResolver.get(callback);
+/** Whether it looks like a function that settles a promise. */
+export const isResolver = (value: unknown): boolean =>
+  typeof value === "function" &&
+  !types.isProxy(value) &&
+  !value.name &&
+  value.length === 1 &&
+  String(value).endsWith("{ [native code] }");
+
+/** A wait for a signal. */
+export interface Wrapped {
+  /** The executor that has read it last. */
+  readIn?: Executor;
+  giveUp(): void;
 }
 
-/** Call this when a wait begins. The result finds the promise of a helper that was called later. */
-export function findHelpers(): () => Promise<unknown> | undefined {
-  const begun = frames();
-  return () => {
-    const stack = byCaller.size ? frames() : [];
-    return [...byCaller].findLast(([call]) => stack.includes(call) && !begun.includes(call))?.[1];
-  };
+/** One call of the function that is passed to `new Promise`. */
+export class Executor {
+  readonly sites = new Set<string>();
+  readonly waits = new Set<Wrapped>();
+
+  /** Runs the callback of one of its timers, which is a timeout if it settles a promise. */
+  ring(callback: () => void): void {
+    const waits = [...this.waits].filter(({ readIn }) => readIn === this);
+    if (!waits.length) callback();
+    else if (settlesPromise(callback)) for (const wait of waits) wait.giveUp();
+  }
 }
 
-export function isBuiltIn(callback: (value: unknown) => unknown): boolean {
-  return !callback.name && Function.prototype.toString.call(callback).endsWith("[native code] }");
-}
+/** The executors and waits that a scope's code has begun since it was last woken. */
+export class Executors {
+  readonly waits = new Set<Wrapped>();
+  readonly #byCaller = new Map<string, Executor>();
 
-/** `finally` and the combinators pass `then` built-in functions that are no resolvers. */
-export function isInPromiseMethod(): boolean {
-  return /at Promise\.\w+ \(<anonymous>/.test(readStack(FRAMES_MAX).split("at new Promise")[0]!);
-}
+  /** Returns the running executor, which sets a timer or reads this wait. */
+  running(wait?: Wrapped): Executor | undefined {
+    const [, site = "", caller] =
+      /^([^]*?)at new Promise .*((?:\n.*){1,3})/.exec(readStack(FRAMES_MAX)) ?? [];
+    // The delays of Node.js use a private copy of `withResolvers`.
+    if (!caller || site.includes("(node:timers/promises:")) return undefined;
+    let executor = this.#byCaller.get(caller);
+    // Only a repeated statement shows that a loop has called the same helper again.
+    if (!executor || executor.sites.has(site))
+      this.#byCaller.set(caller, (executor = new Executor()));
+    executor.sites.add(site);
+    if (wait && this.waits.has(wait)) executor.waits.add(wait);
+    return executor;
+  }
 
-/** Returns the place of the `new Promise` whose executor is running, if there is one. */
-export function executorPlace(): string | undefined {
-  // The delays of Node.js use a private copy of `withResolvers`.
-  return /\(node:timers\/promises:|at new Promise .*\n(.*)/.exec(readStack(FRAMES_MAX))?.[1];
+  clear(): void {
+    if (this.waits.size) this.waits.clear();
+    if (this.#byCaller.size) this.#byCaller.clear();
+  }
 }
 
 /** Runs a callback, and returns whether it settled an earlier executor's promise. */

@@ -2,6 +2,7 @@
 // when a replay skips the tool.
 import { parse } from "../codec.js";
 import type { EffectCall } from "../engine/effect-call.js";
+import { isResolver } from "../engine/wrappers.js";
 import type { Invocation } from "../engine/invocation.js";
 import { FinalFailure } from "../errors.js";
 import { attempt } from "../failure/responses.js";
@@ -10,7 +11,7 @@ import { isContainer, writeJson } from "../json.js";
 import { Latch } from "../latch.js";
 import { keptErrors } from "./calls.js";
 import type { Conversation } from "./conversation.js";
-import { isResolver, isUiWriter } from "./fingerprints.js";
+import { isUiWriter } from "./fingerprints.js";
 import { Opaque } from "./opaque.js";
 import { Origins } from "./origins.js";
 import { type Patch, PatchError, Patches, type View } from "./patches.js";

@@ -2,7 +2,8 @@
 import { ToolLoopAgent } from "ai";
 import { attempt } from "../failure/responses.js";
 import { isContainer } from "../json.js";
-import { bound, fingerprints, isResolver, isUiWriter, prototypesOf } from "./fingerprints.js";
+import { isResolver } from "../engine/wrappers.js";
+import { bound, fingerprints, isUiWriter, prototypesOf } from "./fingerprints.js";
 import { internals, isModule, scopesOf, scriptOf } from "./inspector.js";
 import { mentions } from "./mentions.js";
 import { isFlat, snapshot } from "./snapshots.js";

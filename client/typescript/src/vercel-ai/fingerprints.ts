@@ -2,6 +2,7 @@
 import { createHash } from "node:crypto";
 import { types } from "node:util";
 import type { UIMessageStreamWriter } from "ai";
+import { isResolver } from "../engine/wrappers.js";
 import { attempt } from "../failure/responses.js";
 import { isContainer } from "../json.js";
 import { Started } from "../run/pending.js";
@@ -27,14 +28,6 @@ const classes = new WeakMap<object, { hasPrivate: boolean; tables: WeakMap<objec
 
 export const isUiWriter = (value: unknown): value is UIMessageStreamWriter =>
   isContainer(value) && ["write", "merge", "onError"].every((name) => name in value);
-
-/** Whether it settles a promise, for which a replay would wait forever. */
-export const isResolver = (value: unknown): boolean =>
-  typeof value === "function" &&
-  !types.isProxy(value) &&
-  !value.name &&
-  value.length === 1 &&
-  String(value).endsWith("{ [native code] }");
 
 export function prototypesOf(object: object): object[] {
   const parent = Object.getPrototypeOf(object) as object | null;
@@ -84,6 +77,7 @@ function summaryOf(object: object): unknown {
   if (tag.endsWith("DisposableStack"))
     return usesOf(object, ["use", "adopt", "defer", "move", "dispose", "disposeAsync"]);
   if (isTemporal(object)) return `${tag} ${JSON.stringify(object)}`;
+  // A replay would wait forever for the promise that a resolver settles.
   if (UNOBSERVABLE.test(tag) || isResolver(object)) return Symbol();
   if (isUiWriter(object) || /^(Promise|RegExp|AbortController|AbortSignal)$/.test(tag)) return tag;
   if (object instanceof URL) return object.href;
