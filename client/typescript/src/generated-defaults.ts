@@ -1,8 +1,10 @@
 // Stores what a schema returned, so that a replay does not generate another id or time.
 import { isDeepStrictEqual, types } from "node:util";
 
+import { isSame, parts } from "./equality.js";
 import { PayloadError } from "./errors.js";
 import { isContainer } from "./json.js";
+import { isTemporal, type TemporalClass, temporalData } from "./time.js";
 
 /** A value with its type. "schema" stands for a class instance, which only the schema can create. */
 export type Snapshot =
@@ -11,6 +13,7 @@ export type Snapshot =
   | boolean
   | null
   | ["json", unknown]
+  | ["temporal", unknown]
   | ["number" | "bigint" | "date", string]
   | ["array" | "set" | "map", Snapshot[]]
   | ["object", Record<string, Snapshot>]
@@ -32,6 +35,7 @@ export function snapshot(value: unknown, again: unknown, path = "$"): Snapshot {
   if (typeof value === "number") return ["number", Object.is(value, -0) ? "-0" : String(value)];
   if (Object(value) !== value || Buffer.isBuffer(value)) return ["json", value];
   if (types.isDate(value)) return ["date", String(value.getTime())];
+  if (isTemporal(value)) return ["temporal", temporalData(value as object)];
   const others = parts(again);
   if (Array.isArray(value) || types.isSet(value) || types.isMap(value)) {
     const items = Array.from(value, (item, i) => snapshot(item, others[i], `${path}[${i}]`));
@@ -43,7 +47,7 @@ export function snapshot(value: unknown, again: unknown, path = "$"): Snapshot {
       mapValues(value, (item, key) => snapshot(item, others[key], `${path}.${key}`)),
     ];
   }
-  if (typeof value === "function" || isDeepStrictEqual(value, again)) return ["schema"];
+  if (typeof value === "function" || isSame(value, again)) return ["schema"];
   throw new PayloadError(
     `${path}: the schema generates a class instance that differs on each replay. Generate a string or a Date instead`,
   );
@@ -52,6 +56,7 @@ export function snapshot(value: unknown, again: unknown, path = "$"): Snapshot {
 export function needsSchema(stored: Snapshot): boolean {
   if (!Array.isArray(stored)) return false;
   const [kind, content] = stored;
+  if (kind === "temporal") return true;
   if (kind === "json" || typeof content === "string") return false;
   return kind === "schema" || Object.values(content).some(needsSchema);
 }
@@ -63,6 +68,11 @@ export function restore(stored: Snapshot, again: unknown): unknown {
   switch (kind) {
     case "schema":
       return again;
+    case "temporal":
+      // The schema shows the class, which may be a polyfill's.
+      return isTemporal(again)
+        ? (again as { constructor: TemporalClass }).constructor.from(content)
+        : again;
     case "json":
       return content;
     case "number":
@@ -79,13 +89,6 @@ export function restore(stored: Snapshot, again: unknown): unknown {
       return kind === "set" ? new Set(items) : items;
     }
   }
-}
-
-function parts(value: unknown): Record<string, unknown> {
-  return Object(types.isSet(value) || types.isMap(value) ? [...value] : value) as Record<
-    string,
-    unknown
-  >;
 }
 
 function mapValues<A, B>(

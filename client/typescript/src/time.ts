@@ -13,6 +13,11 @@ export function millis(duration: Duration = 0): number {
   return Math.ceil(value);
 }
 
+const DURATION_FIELDS = [
+  ...["years", "months", "weeks", "days", "hours", "minutes"],
+  ...["seconds", "milliseconds", "microseconds", "nanoseconds"],
+];
+
 function parse(text: string): number {
   const [, amount, unit = ""] = /^([\d.]+)([a-z]+)$/.exec(text) ?? [];
   return Number(amount) * (UNITS[unit] ?? NaN);
@@ -21,6 +26,14 @@ function parse(text: string): number {
 /** Such a value is immutable, and has no fields that show its state. */
 export function isTemporal(value: unknown): boolean {
   return Object.prototype.toString.call(value).startsWith("[object Temporal.");
+}
+
+export type TemporalClass = { from(data: unknown): object };
+
+/** Returns what `from` needs. A duration's text would turn 1,500 ms into 1 s and 500 ms. */
+export function temporalData(value: object): unknown {
+  if (!("years" in value)) return JSON.parse(JSON.stringify(value));
+  return Object.fromEntries(DURATION_FIELDS.map((name) => [name, Reflect.get(value, name)]));
 }
 
 /** Returns the milliseconds of an optional timeout. */

@@ -42,6 +42,30 @@ test("an input keeps the digits of raw JSON", async (t) => {
   assert.equal(await echo.call({ id: rawJSON('"a"') }), "a");
 });
 
+test("a generated default keeps its Temporal value, and one with private fields is rejected", async (t) => {
+  const app = new App();
+  const keys: string[] = [];
+  let count = 0;
+  const day = () => Temporal.PlainDate.from("2027-01-01").add({ days: count++ });
+  const input = z.object({ day: z.custom<Temporal.PlainDate>().default(day) });
+  const pay = app.task("pay", { input, backoff: 0 }, async (run, { day }) => {
+    await run.effect(`pay-${day.day}`, ({ idempotencyKey }) => void keys.push(idempotencyKey));
+    replay(run);
+  });
+  class Id {
+    readonly #number = count++;
+    toJSON() {
+      return this.#number;
+    }
+  }
+  const withId = z.object({ id: z.custom<Id>().default(() => new Id()) });
+  const find = app.task("find", { input: withId }, () => 0);
+  await (await testServer(t)).serve(app);
+  await pay.call({});
+  assert.equal(keys.length, 1);
+  await assert.rejects(find.call({}), /\$\.id: the schema generates a class instance/);
+});
+
 test("an effect sees buffers and Temporal values in keyed state, but cannot change them", async (t) => {
   const app = new App();
   const due = z.string().transform((text) => Temporal.PlainDate.from(text));

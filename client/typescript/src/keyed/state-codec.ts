@@ -1,6 +1,5 @@
-import { isDeepStrictEqual } from "node:util";
-
 import { decode, encode, parse, type Schema } from "../codec.js";
+import { isSame } from "../equality.js";
 import { PayloadError } from "../errors.js";
 import { isContainer } from "../json.js";
 import { LongDecimal } from "../long-decimal.js";
@@ -40,11 +39,7 @@ export class StateCodec<S> {
 
   /** Throws PayloadError if the encoded state would be read back as something else. */
   async verify(state: S, data: Buffer): Promise<void> {
-    const path = findLoss(
-      state,
-      await this.decode(data),
-      (a, b) => a === b || isDeepStrictEqual(a, b),
-    );
+    const path = findLoss(state, await this.decode(data), (a, b) => a === b || isSame(a, b));
     if (path) {
       throw new PayloadError(
         `${this.what} would be read back with a different value at ${path}. Use plain JSON values,` +

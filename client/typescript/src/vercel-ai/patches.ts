@@ -1,5 +1,5 @@
 // Describes in-place changes as data, and applies them with the identity of each object intact.
-import { isDeepStrictEqual } from "node:util";
+import { isSame } from "../equality.js";
 import type { Origin, Origins } from "./origins.js";
 import {
   differences,
@@ -12,14 +12,15 @@ import {
   type Snapshot,
   touch,
 } from "./snapshots.js";
+import { temporalName } from "./values.js";
 
 /**
  * Objects that existed when the tool began have a path, which may be that of a parallel call. Those
- * that tools have made have an id.
+ * that tools have made have an id. The kind of a Temporal value is the value itself.
  */
 type Reference =
   | [path: unknown[], peer?: string | typeof UNSETTLED]
-  | [id: string, kind: number | string, origin?: Origin];
+  | [id: string, kind: number | string | object, origin?: Origin];
 
 /** The objects that the patches of one call can name. */
 export interface View {
@@ -99,7 +100,9 @@ export class Patches {
         if (borrowed) return borrowed;
         if (!this.#ids.has(object)) this.#name(object, `${time}.${targets.size}`);
         const id = this.#ids.get(object)!;
-        const kind = origins.classOf(object) ?? KINDS.findIndex((each) => object instanceof each);
+        const kind = temporalName(object)
+          ? object
+          : (origins.classOf(object) ?? KINDS.findIndex((each) => object instanceof each));
         const origin = !path && origins.of(object);
         return origin ? [id, kind, origin] : [id, kind];
       };
@@ -110,6 +113,8 @@ export class Patches {
       if (old && !changed.length) continue;
       const fits =
         !(!old && !lent(target) && isDataInstance(target) && !origins.classOf(target)) &&
+        // A replay could not find a key such as a URL, which is recorded as a copy.
+        !changed.some(([key]) => key === Object(key) && !fieldsOf(key) && old?.fields.has(key)) &&
         changed
           .flat()
           .every((each) => fieldsOf(each) ?? (typeof each !== "symbol" && isData(each)));
@@ -161,7 +166,7 @@ export class Patches {
 
   /** Lets an equal object that this pass has made take the place of its recorded copy. */
   #adopt(copy: unknown, own: unknown): boolean {
-    if (!isDeepStrictEqual(copy, own)) return false;
+    if (!isSame(copy, own)) return false;
     const id = this.#ids.get(copy as object);
     if (!id || this.#objects.get(id) === own) return true;
     this.#name(own as object, id);
@@ -177,6 +182,7 @@ export class Patches {
       if (this.#objects.has(place)) return this.#objects.get(place);
       const original = origin && origins.find(origin);
       if (original) this.#originals.add(original);
+      if (typeof kind === "object") return this.#name(original ?? kind, place);
       const made =
         original ?? (typeof kind === "string" ? origins.make(kind) : new (KINDS.at(kind!)!)());
       if (!made) throw new PatchError(`the tool no longer uses the class ${kind}`);

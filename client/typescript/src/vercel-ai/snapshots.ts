@@ -61,6 +61,8 @@ export const isFlat = (value: unknown): boolean =>
 /** Neither enters clients nor calls getters. */
 export function fieldsOf(value: unknown): Map<unknown, unknown> | undefined {
   if (value instanceof Date) return new Map([["time", value.getTime()]]);
+  // It cannot change, but sets, maps and `indexOf` depend on its identity.
+  if (temporalName(value)) return new Map();
   if (value instanceof Map || value instanceof Set || Array.isArray(value))
     return new Map<unknown, unknown>(value.entries());
   if (!isContainer(value) && !isDataInstance(value)) return undefined;
@@ -139,7 +141,6 @@ export function isData(root: unknown): boolean {
   for (const each of found) {
     if (each !== Object(each) || [URL, Uint8Array, Error].some((type) => each instanceof type))
       continue;
-    if (temporalName(each)) continue;
     const values = undecided(each);
     const fields = values ? [values] : fieldsOf(each);
     if (!fields) return false;

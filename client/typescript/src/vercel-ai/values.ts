@@ -4,13 +4,11 @@ import { parse } from "../codec.js";
 import { attempt } from "../failure/responses.js";
 import { isContainer, writeJson } from "../json.js";
 import type { Run } from "../run/run.js";
-import { isTemporal } from "../time.js";
+import { isTemporal, type TemporalClass, temporalData } from "../time.js";
 
 const TAG = "$caxton";
 // In Base64, this stays below an entry's limit of 1 MiB.
 const PART_BYTES = 750_000;
-
-type TemporalClass = { from(text: string): object };
 
 const tagged = (type: string, value?: unknown) => ({ [TAG]: type, value });
 const bytes = (text: string) => new Uint8Array(Buffer.from(text, "base64"));
@@ -22,7 +20,7 @@ const READERS: Record<string, (value: never) => unknown> = {
   bigint: BigInt,
   Date: (millis: number) => new Date(millis),
   URL: (text: string) => new URL(text),
-  Temporal: ([name, text]: [string, string]) => TEMPORAL[name]!.from(text),
+  Temporal: ([name, data]: [string, unknown]) => TEMPORAL[name]!.from(data),
   Buffer: (text: string) => Buffer.from(text, "base64"),
   Uint8Array: bytes,
   ArrayBuffer: (text: string) => bytes(text).buffer,
@@ -54,7 +52,7 @@ export function pack(value: unknown): unknown {
   if (value instanceof Date) return tagged("Date", pack(value.getTime()));
   if (value instanceof URL) return tagged("URL", value.href);
   if (temporalName(value))
-    return tagged("Temporal", [temporalName(value), JSON.parse(JSON.stringify(value))]);
+    return tagged("Temporal", [temporalName(value), temporalData(value as object)]);
   if (value instanceof Uint8Array)
     return tagged(
       Buffer.isBuffer(value) ? "Buffer" : "Uint8Array",

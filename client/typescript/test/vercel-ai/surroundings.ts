@@ -3,9 +3,9 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { mock } from "node:test";
 import * as ai from "ai";
 import { App, type Run } from "caxton-sdk";
-import { durable } from "caxton-sdk/vercel-ai";
+import { durable, unrecorded } from "caxton-sdk/vercel-ai";
 import { loop, scripted } from "../scripted-ai.js";
-import { cases, replay } from "../serving.js";
+import { cases, gate, replay } from "../serving.js";
 import { getMeter } from "./fixtures.js";
 
 const use = (run: Run, execute: () => unknown) =>
@@ -110,6 +110,57 @@ cases(0, {
       return [plan.due.day, output.timeZoneId];
     });
     assert.deepEqual(result, [4, "Europe/Paris"]);
+  },
+
+  async "long: a replay keeps the identity and the fields of Temporal values"({ call }) {
+    const result = await call(async (run) => {
+      const days = ["2027-01-01", "2027-01-02"].map((day) => Temporal.PlainDate.from(day));
+      const free = new Set(days);
+      const load = new Map(days.map((day) => [day, 0]));
+      const plan = { chosen: days[0]!, added: days[0]!, pause: new Temporal.Duration() };
+      await use(run, () => {
+        free.delete(days[0]!);
+        load.set(days[0]!, 1);
+        plan.chosen = days[1]!;
+        free.add((plan.added = days[1]!.add({ days: 1 })));
+        plan.pause = Temporal.Duration.from({ milliseconds: 1500 });
+      });
+      replay(run);
+      const found = [days.indexOf(plan.chosen), free.has(plan.added), plan.pause.milliseconds];
+      return [[...free].map(({ day }) => day), [...load.values()], ...found];
+    });
+    assert.deepEqual(result, [[2, 3], [1, 0], 1, true, 1500]);
+  },
+
+  async "long: a replay tells a tool's Temporal value from a concurrent one"({ call }) {
+    const result = await call(async (run) => {
+      const due: { day: Temporal.PlainDate }[] = [];
+      const [pushed, finish] = [unrecorded(gate()), unrecorded(gate())];
+      const other = run
+        .step("other", () => pushed.opened)
+        .then(() => {
+          due.push({ day: Temporal.PlainDate.from("2027-05-05") });
+          finish.open();
+        });
+      await use(run, async () => {
+        due.push({ day: Temporal.PlainDate.from("2027-01-01") });
+        pushed.open();
+        await finish.opened;
+      });
+      await other;
+      replay(run);
+      return due.map(({ day }) => day.month);
+    });
+    assert.deepEqual(result, [1, 5]);
+  },
+
+  async "long: a replay notices that a URL has left a set"({ call }) {
+    const removing = call(async (run) => {
+      const links = new Set([new URL("a:b")]);
+      await use(run, () => links.clear());
+      replay(run);
+    });
+    await assert.rejects(removing, /links/);
   },
 
   async "long: a replay notices a new Temporal value and a deferred cleanup"({ call }) {
