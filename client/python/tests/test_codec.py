@@ -77,6 +77,14 @@ class Days(Extras[date]):
     pass
 
 
+class Page[Item](TypedDict):
+    items: list[Item]
+
+
+class MoreExtras[Item](Extras[list[Item]]):
+    pass
+
+
 class Weights(BaseModel):
     by_name: dict[str, Annotated[float, {"unit": "kg"}]]
     note: Any = None
@@ -103,6 +111,8 @@ class Model(BaseModel):
         (Pair([b"a"]), Pair[bytes], '{"rest":["YQ=="]}'),
         ({"a": Cash("1")}, Payments, '{"a":{"type":"Cash","number":"1"}}'),
         ({"a": date(2030, 1, 2)}, Days, '{"a":"2030-01-02"}'),
+        ({"a": [b"a"]}, MoreExtras[bytes], '{"a":["YQ=="]}'),
+        ({"items": [b"a"]}, Page[bytes], '{"items":["YQ=="]}'),
         (Weights(by_name={"a": 1.5}, note=None), Weights, '{"by_name":{"a":1.5},"note":null}'),
         ([Box(Cash("1"))], Boxes, '[{"item":{"number":"1"}}]'),
         ({"name": "a", "to": date(2030, 1, 2)}, OpenRow, '{"name":"a","to":"2030-01-02"}'),

@@ -174,7 +174,11 @@ def extra_items(cls: Any, args: tuple[Any, ...]) -> Any:
     extra = getattr(cls, "__extra_items__", typing.NoExtraItems)
     if extra is not typing.NoExtraItems:
         return None if extra is typing.Never else _bind(_resolved(lambda: extra, cls), cls, args)
-    bases = (split(_bind(base, cls, args)) for base in types.get_original_bases(cls))
+    bases = (
+        split(_bind(base, cls, args))
+        for base in types.get_original_bases(cls)
+        if hasattr(get_origin(base) or base, "__required_keys__")
+    )
     return next(filter(None, (extra_items(*base) for base in bases)), None)
 
 
