@@ -8,7 +8,8 @@ export function isSame(a: unknown, b: unknown): boolean {
 }
 
 function hasSameJson(a: unknown, b: unknown, seen: Set<unknown>): boolean {
-  if (a === b || typeof a !== "object" || !a || ArrayBuffer.isView(a)) return true;
+  if (a === b || typeof a !== "object" || !a || types.isDate(a) || ArrayBuffer.isView(a))
+    return true;
   if ("toJSON" in a) return attempt(() => JSON.stringify(a)) === attempt(() => JSON.stringify(b));
   if (seen.has(a)) return true;
   seen.add(a);

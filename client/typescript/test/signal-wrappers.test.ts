@@ -35,7 +35,17 @@ const wrappers: Record<string, Wrapper> = {
         .then(resolve, reject);
     }),
 };
+wrappers["an executor with an optional timeout"] = (begin, millis) =>
+  new Promise((resolve, reject) => {
+    const timer = millis < 1000 ? setTimeout(resolve, millis, "late") : undefined;
+    begin().then((payload) => (clearTimeout(timer), resolve(payload)), reject);
+  });
 const executors = Object.entries(wrappers);
+wrappers["an executor after a delay"] = async (begin, millis, run) => {
+  const wait = begin();
+  await sleep(5);
+  return executors[0]![1](() => wait, millis, run);
+};
 for (const [name, deadline] of Object.entries(deadlines))
   wrappers[`withResolvers and a ${name}`] = (begin, millis, run) => {
     const { promise, resolve, reject } = Promise.withResolvers();
@@ -76,6 +86,15 @@ const readers: Record<string, (run: Run, remind: () => Promise<unknown>) => Prom
     await remind();
     await passed;
     return wait;
+  },
+  async "a callback that follows a settled resolver"(run, remind) {
+    const { promise, resolve } = Promise.withResolvers();
+    const wait = run.signal("x");
+    const acknowledged = wait.then(resolve).then(() => wait);
+    setTimeout(resolve, 5);
+    await promise;
+    await remind();
+    return acknowledged;
   },
   "a rejecting resolver in an executor": (run, remind) =>
     new Promise((resolve, reject) => {

@@ -78,12 +78,7 @@ export function watchRaces(): void {
           if (!scope?.used || scope.closed || !(Symbol.iterator in Object(given)))
             return plain.call(self, given);
           const members = [...given];
-          subscribing = true;
-          try {
-            return follow(scope, members, plain.call(self, members));
-          } finally {
-            subscribing = false;
-          }
+          return withoutReading(() => follow(scope, members, plain.call(self, members)));
         },
       },
     );
@@ -147,13 +142,29 @@ function noteIfIgnored(
   };
 }
 
-/** The resolver of a settled promise ignores a signal. Only a later reader of `derived` needs one. */
+/** The resolver of a settled promise ignores a signal, but a reader of `derived` still needs one. */
 function leaveWith(wrapper: Promise<unknown>, wait: Promise<unknown>, derived: Promise<unknown>) {
-  const leave = () => {
-    interests.get(wait)!.leave();
-    Reflect.defineProperty(derived, "constructor", { get: () => wait.constructor });
-  };
+  const leave = () => interests.get(wait)!.leave();
   wrapper.then(leave, leave);
+  Reflect.defineProperty(derived, "constructor", {
+    configurable: true,
+    get: () => wait.constructor,
+  });
+  for (const name of ["catch", "finally"] as const) {
+    const plain = derived[name].bind(derived) as (callback: () => void) => unknown;
+    Reflect.defineProperty(derived, name, {
+      value: (callback: () => void) => withoutReading(() => plain(callback)),
+    });
+  }
+}
+
+function withoutReading<T>(subscribe: () => T): T {
+  subscribing = true;
+  try {
+    return subscribe();
+  } finally {
+    subscribing = false;
+  }
 }
 
 /** Marks the promise as lost, if it is a wait for a signal. */

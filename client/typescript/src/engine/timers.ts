@@ -123,7 +123,7 @@ export class Timers {
       Object.assign(timer, { _onTimeout: callback, _idleTimeout: millis, _timerArgs: args });
       this.isRinging = true;
       const ring = () => callback.apply(timer, args ?? []);
-      this.executors.clear();
+      this.executors.calls.clear();
       if (executor) executor.ring(ring);
       else ring();
     };

@@ -41,6 +41,8 @@ export interface Wrapped {
 export class Executor {
   readonly sites = new Set<string>();
   readonly waits = new Set<Wrapped>();
+  /** The line and column of its latest statement, as one number. */
+  position = 0;
 
   /** Runs the callback of one of its timers, which is a timeout if it settles a promise. */
   ring(callback: () => void): void {
@@ -50,10 +52,11 @@ export class Executor {
   }
 }
 
-/** The executors and waits that a scope's code has begun since it was last woken. */
+/** The executors and waits that a scope's code has begun since it last got an outcome. */
 export class Executors {
   readonly waits = new Set<Wrapped>();
-  readonly #byCaller = new Map<string, Executor>();
+  /** The latest executor for each place that calls one. */
+  readonly calls = new Map<string, Executor>();
 
   /** Returns the running executor, which sets a timer or reads this wait. */
   running(wait?: Wrapped): Executor | undefined {
@@ -61,18 +64,21 @@ export class Executors {
       /^([^]*?)at new Promise .*((?:\n.*){1,3})/.exec(readStack(FRAMES_MAX)) ?? [];
     // The delays of Node.js use a private copy of `withResolvers`.
     if (!caller || site.includes("(node:timers/promises:")) return undefined;
-    let executor = this.#byCaller.get(caller);
-    // Only a repeated statement shows that a loop has called the same helper again.
-    if (!executor || executor.sites.has(site))
-      this.#byCaller.set(caller, (executor = new Executor()));
+    let executor = this.calls.get(caller);
+    const [, line, column] = /:(\d+):(\d+)\)?\s*$/.exec(site) ?? [];
+    const position = Number(line) * 2 ** 32 + Number(column);
+    // Only a repeated or earlier statement shows that a loop has called the same helper again.
+    if (!executor || executor.sites.has(site) || position < executor.position)
+      this.calls.set(caller, (executor = new Executor()));
     executor.sites.add(site);
+    executor.position = position;
     if (wait && this.waits.has(wait)) executor.waits.add(wait);
     return executor;
   }
 
   clear(): void {
     if (this.waits.size) this.waits.clear();
-    if (this.#byCaller.size) this.#byCaller.clear();
+    if (this.calls.size) this.calls.clear();
   }
 }
 
