@@ -6,12 +6,13 @@ from decimal import Decimal
 from enum import Enum
 from typing import Annotated, Any, Generic, Literal, NamedTuple, TypedDict, TypeVar
 from uuid import UUID
+from zoneinfo import ZoneInfo
 
 import pytest
 from pydantic import BaseModel, Field
 
 from caxton import PayloadError
-from caxton._codec import decode, encode
+from caxton._codec import decode, encode, untyped
 
 T = TypeVar("T")
 Size = Enum("Size", {"SMALL": "SMALL"})
@@ -85,6 +86,30 @@ class MoreExtras[Item](Extras[list[Item]]):
     pass
 
 
+@dataclass
+class Amount[Value]:
+    value: Value
+
+
+@dataclass
+class Price(Amount[Decimal]):
+    pass
+
+
+@dataclass
+class NetPrice(Price):
+    pass
+
+
+@dataclass
+class Payment(Amount[Card | Cash]):
+    pass
+
+
+class Ledger[Key](Page[Decimal]):
+    key: Key
+
+
 class Weights(BaseModel):
     by_name: dict[str, Annotated[float, {"unit": "kg"}]]
     note: Any = None
@@ -113,6 +138,10 @@ class Model(BaseModel):
         ({"a": date(2030, 1, 2)}, Days, '{"a":"2030-01-02"}'),
         ({"a": [b"a"]}, MoreExtras[bytes], '{"a":["YQ=="]}'),
         ({"items": [b"a"]}, Page[bytes], '{"items":["YQ=="]}'),
+        (Price(Decimal("19.99")), Price, '{"value":19.99}'),
+        (NetPrice(Decimal("19.99")), NetPrice, '{"value":19.99}'),
+        (Payment(Cash("1")), Payment, '{"value":{"type":"Cash","number":"1"}}'),
+        ({"items": [Decimal("0.1")], "key": b"a"}, Ledger[bytes], '{"items":[0.1],"key":"YQ=="}'),
         (Weights(by_name={"a": 1.5}, note=None), Weights, '{"by_name":{"a":1.5},"note":null}'),
         ([Box(Cash("1"))], Boxes, '[{"item":{"number":"1"}}]'),
         ({"name": "a", "to": date(2030, 1, 2)}, OpenRow, '{"name":"a","to":"2030-01-02"}'),
@@ -138,6 +167,23 @@ class Model(BaseModel):
 def test_round_trip(value, hint, text):
     assert encode(value, hint).decode() == text
     assert decode(text.encode(), hint, strict=True) == value
+
+
+def test_stored_data_that_does_not_fit_an_inherited_field_stays_plain():
+    assert decode(b'{"value":{"a":1}}', Price) == Price({"a": 1})
+    assert decode(b'{"value":{"number":"1"}}', Payment) == Payment({"number": "1"})
+
+
+def test_a_type_argument_overrides_its_default():
+    value = Box(datetime(2030, 1, 2, tzinfo=ZoneInfo("Europe/Berlin")))
+    assert decode(encode(value, Box[datetime]), Box[datetime], strict=True) == value
+
+
+def test_a_generic_typed_dict_causes_no_warning(monkeypatch):
+    warnings = []
+    monkeypatch.setattr(untyped.log, "warning", lambda *args: warnings.append(args))
+    encode({"items": [date(2030, 1, 2)]}, Page[date], "a page")
+    assert warnings == []
 
 
 @pytest.mark.parametrize(

@@ -11,23 +11,10 @@ from caxton._codec.comparison import SECRET_ADVICE
 from caxton._codec.decoder import COLLECTIONS
 from caxton._codec.records import MISSING, default_of, field_types, is_record, is_secret
 from caxton._codec.text import FORMATS
-from caxton._codec.types import SCALARS, UNION, Mismatch, at, pydantic_adapter, split
+from caxton._codec.types import SCALARS, UNION, Mismatch, at, cache_by_hint, pydantic_adapter, split
 
 
-def _cached(function: abc.Callable[[Any], Any]) -> abc.Callable[[Any], Any]:
-    remembering = functools.lru_cache(maxsize=1024)(function)
-
-    def call(hint: Any) -> Any:
-        try:
-            return remembering(hint)
-        except TypeError:
-            # The metadata of Annotated may be unhashable.
-            return function(hint)
-
-    return call
-
-
-@_cached
+@cache_by_hint
 def is_plain(hint: Any) -> bool:
     """Whether the type has only JSON's own values, which need no check."""
     pending, seen = [hint], []
@@ -93,7 +80,7 @@ def _schema_runs_code(schema: Any) -> bool:
     )
 
 
-@_cached
+@cache_by_hint
 def obstacle(hint: Any) -> Mismatch | None:
     """Explains why no value of the type can be stored, if that is so."""
     try:

@@ -5,6 +5,7 @@ import copy
 from collections import abc, defaultdict, deque
 from decimal import Decimal
 from enum import Enum, Flag
+from types import GenericAlias
 from typing import Any, Literal, NamedTuple
 
 from caxton._codec import models, notes
@@ -20,6 +21,7 @@ from caxton._codec.types import (
     at,
     extra_items,
     fields,
+    is_inherited,
     item_types,
     pydantic_adapter,
     split,
@@ -127,6 +129,9 @@ def _restore(value: Marked, hint: Any, checks: Checks) -> Any:
         if adapter := pydantic_adapter(own):
             models.revalidate(record, adapter)
         else:
+            if getattr(own, "__parameters__", ()):
+                # The defaults of its type parameters may differ from the declared arguments.
+                own = GenericAlias(own, (Any,) * len(own.__parameters__))
             convert(parse(write(record, own, 0, Style(bare=True))), own, Checks())
         unknown = value.keys() - field_types(cls).keys() - {"type"}
         if checks.strict and unknown and not adapter:
@@ -204,6 +209,14 @@ def _key(name: str, hint: Any) -> Any:
         return convert(parse(name), hint, Checks())
 
 
+def _inherited_field(value: Any, hint: Any, checks: Checks) -> Any:
+    """Older SDKs stored any JSON in such a field, without naming the member of a union."""
+    try:
+        return convert(value, hint, checks._replace(unambiguous=True))
+    except Mismatch:
+        return plain(value)
+
+
 def _record(
     value: dict[str, Any], cls: Any, layout: dict[str, tuple[Any, bool]], checks: Checks
 ) -> Any:
@@ -215,7 +228,9 @@ def _record(
     given = {}
     for name, (hint, required) in layout.items():
         if name in value:
-            given[name] = at(name, convert, value[name], hint, checks)
+            given[name] = at(
+                name, _inherited_field if is_inherited(hint) else convert, value[name], hint, checks
+            )
         elif required:
             kind, members = split(hint)
             if kind is not UNION or NONE not in members:

@@ -15,6 +15,8 @@ NONE = type(None)
 UNION = types.UnionType
 SCALARS = (str, int, float, bool, NONE)
 
+_INHERITED = object()
+_RECORD_MARKS = ("__dataclass_fields__", "__required_keys__", "_field_defaults")
 _SPLITS_MAX = 4096
 _splits: dict[int, tuple[Any, tuple[Any, tuple[Any, ...]]]] = {}
 
@@ -163,7 +165,41 @@ def fields(cls: Any, args: tuple[Any, ...]) -> dict[str, tuple[Any, bool]] | Non
     else:
         return None
     found = typing.get_type_hints(cls, localns={cls.__name__: cls})
-    return {name: (_bind(found.get(name, Any), cls, args), required[name]) for name in required}
+    hints = {name: _bind(found.get(name, Any), cls, args) for name in required}
+    if generic := [name for name in required if _has_parameters(found.get(name))]:
+        hints |= _inherited(cls, args, {name: hints[name] for name in generic})
+    return {name: (hints[name], required[name]) for name in required}
+
+
+def _has_parameters(hint: Any) -> bool:
+    return isinstance(hint, TypeVar) or bool(
+        get_origin(hint) and getattr(hint, "__parameters__", ())
+    )
+
+
+def _inherited(cls: Any, args: tuple[Any, ...], hints: dict[str, Any]) -> dict[str, Any]:
+    """Returns the hints that the arguments of a base change, as in `class Price(Box[Decimal])`."""
+    # A TypedDict's annotations include those of its bases.
+    own = {} if hasattr(cls, "__required_keys__") else get_annotations(cls, format=Format.STRING)
+    found: dict[str, Any] = {}
+    for base in _record_bases(cls, args):
+        found = {name: hint for name, (hint, _) in (fields(*base) or {}).items()} | found
+    return {
+        name: Annotated[found[name], _INHERITED]
+        for name, hint in hints.items()
+        if name not in own and found.get(name, hint) != hint
+    }
+
+
+def is_inherited(hint: Any) -> bool:
+    return get_origin(hint) is Annotated and _INHERITED in hint.__metadata__
+
+
+def _record_bases(cls: Any, args: tuple[Any, ...]) -> abc.Iterator[tuple[Any, tuple[Any, ...]]]:
+    for base in types.get_original_bases(cls):
+        owner = get_origin(base) or base
+        if any(hasattr(owner, mark) for mark in _RECORD_MARKS):
+            yield split(_bind(base, cls, args))
 
 
 @cache_by_hint
@@ -174,12 +210,7 @@ def extra_items(cls: Any, args: tuple[Any, ...]) -> Any:
     extra = getattr(cls, "__extra_items__", typing.NoExtraItems)
     if extra is not typing.NoExtraItems:
         return None if extra is typing.Never else _bind(_resolved(lambda: extra, cls), cls, args)
-    bases = (
-        split(_bind(base, cls, args))
-        for base in types.get_original_bases(cls)
-        if hasattr(get_origin(base) or base, "__required_keys__")
-    )
-    return next(filter(None, (extra_items(*base) for base in bases)), None)
+    return next(filter(None, (extra_items(*base) for base in _record_bases(cls, args))), None)
 
 
 def _resolved(get_hint: abc.Callable[[], Any], owner: Any) -> Any:

@@ -61,7 +61,8 @@ def _check_parts(value: Any, kind: Any, args: tuple[Any, ...]) -> None:
             if type(item) not in _EXACT and not is_withheld(cls, name, item):
                 at(name, _check, item, hint)
     elif isinstance(value, abc.Mapping):
-        (keys, items), named = (*args, Any, Any)[:2], field_types(kind)
+        named = field_types(kind, args)
+        keys, items = (Any, Any) if hasattr(kind, "__required_keys__") else (*args, Any, Any)[:2]
         items = extra_items(kind, args) or items
         for key, item in value.items():
             if type(key) is not str and keys in (Any, str):
