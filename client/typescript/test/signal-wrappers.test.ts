@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import type { Run } from "caxton-sdk";
+import pTimeout from "p-timeout";
 
 import { cases, replay } from "./serving.js";
 
@@ -46,6 +47,9 @@ wrappers["an executor after a delay"] = async (begin, millis, run) => {
   await sleep(5);
   return executors[0]![1](() => wait, millis, run);
 };
+wrappers["p-timeout"] = (begin, milliseconds) =>
+  pTimeout(begin(), { milliseconds, fallback: () => "late" });
+wrappers["a race"] = (begin, millis) => Promise.race([begin(), sleep(millis, "late")]);
 for (const [name, deadline] of Object.entries(deadlines))
   wrappers[`withResolvers and a ${name}`] = (begin, millis, run) => {
     const { promise, resolve, reject } = Promise.withResolvers();
@@ -138,6 +142,26 @@ for (const cachedRuns of [0, 10])
           return [first, await run.signal("again", { name: "x", timeout: "5s" })];
         });
         assert.deepEqual(result, ["late", 7], name);
+      }
+    },
+
+    async "a race of signals consumes none between its timeout and its next reader"({
+      call,
+      signal,
+    }) {
+      for (const [name, wrapper] of Object.entries(wrappers)) {
+        const result = await call(async (run) => {
+          let either!: Promise<unknown>;
+          const begin = () => (either = Promise.race([run.signal("x"), run.signal("y")]));
+          const first = await wrapper(begin, 20, run);
+          await run.step("send", () => signal(run, "x", 7));
+          const second = await run.signal("again", { name: "x", timeout: "5s" });
+          await run.step("send-more", () => signal(run, "y", 8));
+          const third = await either;
+          replay(run);
+          return [first, second, third];
+        });
+        assert.deepEqual(result, ["late", 7, 8], name);
       }
     },
 

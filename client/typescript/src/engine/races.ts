@@ -95,6 +95,22 @@ export function watchSignal(
   changed: (lost: boolean) => void,
 ): void {
   const interest = track(promise);
+  watchReaders(scope, promise, interest, changed);
+  const named = waitsFor(scope, operation);
+  const [last, use] = named.last ?? [];
+  // A wait that the handler has only prepared cannot have lost, so it keeps its precedence.
+  if (last && !last.delivered && !use?.read && use?.races === undefined)
+    operation.signal!.turn = last.signal!.turn;
+  named.last = [operation, interest];
+}
+
+/** `promise` is a wait for a signal, or a race among whose members is one. */
+function watchReaders(
+  scope: Scope,
+  promise: Promise<unknown>,
+  interest: Interest,
+  changed: (lost: boolean) => void,
+): void {
   const { executors } = scope.timers!;
   executors.waits.add(interest);
   interest.changed = () => {
@@ -107,7 +123,7 @@ export function watchSignal(
       const resolver = !subscribing && isResolver(fulfilled) && fulfilled;
       const wrapper = resolver && promisesByResolver.get(resolver);
       const unknown = resolver && !wrapper && executors.running();
-      const reader = unknown ? noteIfIgnored(resolver, named, operation, interest) : fulfilled;
+      const reader = unknown ? noteIfIgnored(scope, resolver, interest) : fulfilled;
       const derived = Promise.prototype.then.call(promise, reader, rejected);
       if (wrapper) leaveWith(wrapper, promise, derived);
       if (fulfilled?.length === 0) tags.add(derived);
@@ -116,27 +132,21 @@ export function watchSignal(
   });
   // p-timeout uses no race, but calls this method when it gives up.
   Reflect.defineProperty(promise, "cancel", { value: () => interest.giveUp() });
-  const named = waitsFor(scope, operation);
-  const [last, use] = named.last ?? [];
-  // A wait that the handler has only prepared cannot have lost, so it keeps its precedence.
-  if (last && !last.delivered && !use?.read && use?.races === undefined)
-    operation.signal!.turn = last.signal!.turn;
-  named.last = [operation, interest];
 }
 
 /** An executor's promise cannot be found from its resolver, so a loss shows only afterwards. */
-function noteIfIgnored(
-  resolver: Callback,
-  named: Waits,
-  operation: Operation,
-  interest: Interest,
-): Callback {
+function noteIfIgnored(scope: Scope, resolver: Callback, interest: Interest): Callback {
   return (value) => {
     let result: unknown;
-    if (!settlesPromise(() => (result = resolver(value)))) {
+    const cause = scope.delivering;
+    if (
+      !settlesPromise(() => (result = resolver(value))) &&
+      cause?.signal &&
+      cause.value === value
+    ) {
       interest.leave();
       interest.missed = interest.lost;
-      if (interest.missed) named.missed = [operation, interest];
+      if (interest.missed) waitsFor(scope, cause).missed = [cause, interest];
     }
     return result;
   };
@@ -206,23 +216,34 @@ function follow(scope: Scope, members: unknown[], race: Promise<unknown>): Promi
   const entered = members
     .filter(isPlainPromise)
     .map((each) => interests.get(each) ?? trackBranch(scope, each));
-  const count = (change: number) => {
-    scope.queue.races += change;
-    for (const interest of entered) {
+  const signals = entered.filter(({ changed }) => changed);
+  const others = entered.filter(({ changed }) => !changed);
+  const count = (interests: Interest[], change: number) => {
+    for (const interest of interests) {
       interest.races = (interest.races ?? 0) + change;
       interest.missed = false;
       interest.changed?.();
     }
   };
+  let isOpen = true;
+  let isWanted = true;
   const decided = () => {
+    isOpen = false;
     const rival = rivalIn(scope);
     for (const interest of entered) interest.lostTo = interest.decided++ ? undefined : rival;
     scope.racedAt = now();
     scope.queue.raceDecided();
-    count(-1);
+    scope.queue.races--;
+    count(isWanted ? entered : others, -1);
   };
-  count(1);
+  scope.queue.races++;
+  count(entered, 1);
   race.then(decided, decided);
+  // If the race itself loses, for example to a timeout, so do its waits for signals.
+  if (signals.length && isPlainPromise(race))
+    watchReaders(scope, race, trackBranch(scope, race), (lost) => {
+      if (isOpen && lost === isWanted) count(signals, (isWanted = !lost) ? 1 : -1);
+    });
   return race;
 }
 
