@@ -12,7 +12,7 @@ import pytest
 from pydantic import BaseModel, Field
 
 from caxton import PayloadError
-from caxton._codec import decode, encode, untyped
+from caxton._codec import decode, encode, encode_bare, untyped
 
 T = TypeVar("T")
 Size = Enum("Size", {"SMALL": "SMALL"})
@@ -102,7 +102,7 @@ class NetPrice(Price):
 
 
 @dataclass
-class Payment(Amount[Card | Cash]):
+class Payment(Amount["Card | Cash"]):
     pass
 
 
@@ -172,6 +172,10 @@ def test_round_trip(value, hint, text):
 def test_stored_data_that_does_not_fit_an_inherited_field_stays_plain():
     assert decode(b'{"value":{"a":1}}', Price) == Price({"a": 1})
     assert decode(b'{"value":{"number":"1"}}', Payment) == Payment({"number": "1"})
+
+
+def test_an_inherited_field_keeps_the_bare_json_of_older_sdks():
+    assert encode_bare(Payment(Cash("1")), Payment) == b'{"value":{"number":"1"}}'
 
 
 def test_a_type_argument_overrides_its_default():

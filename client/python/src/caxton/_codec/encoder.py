@@ -20,6 +20,7 @@ from caxton._codec.types import (
     at,
     extra_items,
     fields,
+    is_inherited,
     is_instance,
     item_types,
     pydantic_adapter,
@@ -79,7 +80,8 @@ def _composite(value: Any, hint: Any, depth: int, style: Style) -> str:
             members.append(("type", quote(actual.__name__)))
         cls, args = next((m for m in map(split, args) if is_instance(value, m[0])), (Any, ()))
     if (layout := fields(actual, args)) is not None:
-        for name, (kind, _) in layout.items():
+        for name, (declared, _) in layout.items():
+            kind = _written_as(declared, style)
             members.append((name, at(name, write, getattr(value, name), kind, depth, style)))
         return _object(members)
     if isinstance(value, Mapping):
@@ -88,7 +90,7 @@ def _composite(value: Any, hint: Any, depth: int, style: Style) -> str:
         hidden = value.hidden if type(value) is Sparse else None
         for key, item in ({**hidden, **value} if hidden else value).items():
             name = key if isinstance(key, str) else _key(key, args, depth, style)
-            kind = layout[name][0] if name in layout else other
+            kind = _written_as(layout[name][0], style) if name in layout else other
             members.append((name, at(name, write, item, kind, depth, style)))
         if style.sort and (cls is not OrderedDict or style.bare):
             members.sort()
@@ -106,6 +108,11 @@ def _composite(value: Any, hint: Any, depth: int, style: Style) -> str:
         if isinstance(value, kind):
             return quote(to_text(value))
     raise Mismatch(f"{actual.__name__} is not a JSON value, a dataclass or a Pydantic model")
+
+
+def _written_as(hint: Any, style: Style) -> Any:
+    """Bare JSON is compared with that of older SDKs, which knew no type for an inherited field."""
+    return Any if style.bare and is_inherited(hint) else hint
 
 
 def _model(value: Any, adapter: Any, depth: int, style: Style) -> str:

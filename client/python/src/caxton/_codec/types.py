@@ -199,7 +199,8 @@ def _record_bases(cls: Any, args: tuple[Any, ...]) -> abc.Iterator[tuple[Any, tu
     for base in types.get_original_bases(cls):
         owner = get_origin(base) or base
         if any(hasattr(owner, mark) for mark in _RECORD_MARKS):
-            yield split(_bind(base, cls, args))
+            resolved = _resolved(functools.partial(typing.cast, Any, base), cls)
+            yield split(_bind(base if resolved is Any else resolved, cls, args))
 
 
 @cache_by_hint
