@@ -94,11 +94,42 @@ const readers: Record<string, (run: Run, remind: () => Promise<unknown>) => Prom
   async "a callback that follows a settled resolver"(run, remind) {
     const { promise, resolve } = Promise.withResolvers();
     const wait = run.signal("x");
-    const acknowledged = wait.then(resolve).then(() => wait);
+    const acknowledged = wait
+      .then(resolve)
+      .catch(String)
+      .then(() => wait);
     setTimeout(resolve, 5);
     await promise;
     await remind();
     return acknowledged;
+  },
+  async "a longer timeout"(run, remind) {
+    const either = Promise.race([run.signal("x"), run.signal("y")]);
+    const patient = pTimeout(either, { milliseconds: 5000 });
+    await wrappers["p-timeout"]!(() => either, 5, run);
+    await remind();
+    return patient;
+  },
+  async "an open race beside a timeout"(run, remind) {
+    const wait = run.signal("x");
+    const patient = Promise.race([wait, run.sleep("deadline", "5s")]);
+    await wrappers["p-timeout"]!(() => wait, 5, run);
+    await remind();
+    return patient;
+  },
+  async "a second race of the same waits"(run, remind) {
+    const waits = [run.signal("x"), run.signal("y")];
+    await wrappers["p-timeout"]!(() => Promise.race(waits), 5, run);
+    await remind();
+    return Promise.race(waits);
+  },
+  async "a polled race with other work"(run, remind) {
+    const work = run.signal("finished").then(() => "work");
+    const done = Promise.race([run.signal("x"), work]);
+    await wrappers["p-timeout"]!(() => done, 5, run);
+    await remind();
+    await run.sleep("rest", 20);
+    return Promise.race([done, Promise.resolve("unread")]);
   },
   "a rejecting resolver in an executor": (run, remind) =>
     new Promise((resolve, reject) => {

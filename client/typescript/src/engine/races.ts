@@ -9,6 +9,7 @@ import {
   isResolver,
   promisesByResolver,
   settlesPromise,
+  timeOut,
   watchResolvers,
   type Wrapped,
 } from "./wrappers.js";
@@ -27,7 +28,7 @@ class Interest implements Wrapped {
   lostTo?: Rival;
   decided = 0;
   changed?: () => void;
-  readIn?: Executor;
+  readonly readIn = new Set<Executor>();
   /** It also has a reader outside any wrapper. */
   shared = false;
   /** `finally` and the combinators count twice, so their functions never pass for the only reader. */
@@ -42,7 +43,8 @@ class Interest implements Wrapped {
   }
 
   giveUp(): void {
-    this.races = 0;
+    this.readIn.clear();
+    this.races ??= 0;
     this.read = this.shared;
     this.changed?.();
   }
@@ -95,7 +97,7 @@ export function watchSignal(
   changed: (lost: boolean) => void,
 ): void {
   const interest = track(promise);
-  watchReaders(scope, promise, interest, changed);
+  watchReaders(scope, promise, interest, changed, operation);
   const named = waitsFor(scope, operation);
   const [last, use] = named.last ?? [];
   // A wait that the handler has only prepared cannot have lost, so it keeps its precedence.
@@ -104,68 +106,74 @@ export function watchSignal(
   named.last = [operation, interest];
 }
 
-/** `promise` is a wait for a signal, or a race among whose members is one. */
+/** `promise` is a wait for a signal, or a race of such waits, which has no `operation`. */
 function watchReaders(
   scope: Scope,
   promise: Promise<unknown>,
   interest: Interest,
   changed: (lost: boolean) => void,
+  operation?: Operation,
 ): void {
   const { executors } = scope.timers!;
   executors.waits.add(interest);
   interest.changed = () => {
-    interest.readIn = interest.read ? executors.running(interest) : undefined;
-    interest.shared ||= interest.read && !interest.readIn;
+    if (interest.read && !executors.running(interest)) interest.shared = true;
     changed(interest.lost);
   };
   Reflect.defineProperty(promise, "then", {
     value(fulfilled?: Callback, rejected?: Callback) {
       const resolver = !subscribing && isResolver(fulfilled) && fulfilled;
       const wrapper = resolver && promisesByResolver.get(resolver);
-      const unknown = resolver && !wrapper && executors.running();
-      const reader = unknown ? noteIfIgnored(scope, resolver, interest) : fulfilled;
+      const unknown = operation && resolver && !wrapper && executors.running();
+      const reader = unknown ? noteIfIgnored(scope, operation, interest, resolver) : fulfilled;
       const derived = Promise.prototype.then.call(promise, reader, rejected);
-      if (wrapper) leaveWith(wrapper, promise, derived);
       if (fulfilled?.length === 0) tags.add(derived);
-      return derived;
+      if (!wrapper) return derived;
+      // The resolver of a settled promise ignores a signal.
+      const leave = () => interest.leave();
+      wrapper.then(leave, leave);
+      return passReaders(promise, derived);
     },
   });
   // p-timeout uses no race, but calls this method when it gives up.
-  Reflect.defineProperty(promise, "cancel", { value: () => interest.giveUp() });
+  Reflect.defineProperty(promise, "cancel", { value: () => timeOut(interest) });
 }
 
 /** An executor's promise cannot be found from its resolver, so a loss shows only afterwards. */
-function noteIfIgnored(scope: Scope, resolver: Callback, interest: Interest): Callback {
+function noteIfIgnored(
+  scope: Scope,
+  operation: Operation,
+  interest: Interest,
+  resolver: Callback,
+): Callback {
   return (value) => {
     let result: unknown;
-    const cause = scope.delivering;
-    if (
-      !settlesPromise(() => (result = resolver(value))) &&
-      cause?.signal &&
-      cause.value === value
-    ) {
+    if (!settlesPromise(() => (result = resolver(value)))) {
       interest.leave();
       interest.missed = interest.lost;
-      if (interest.missed) waitsFor(scope, cause).missed = [cause, interest];
+      if (interest.missed) waitsFor(scope, operation).missed = [operation, interest];
     }
     return result;
   };
 }
 
-/** The resolver of a settled promise ignores a signal, but a reader of `derived` still needs one. */
-function leaveWith(wrapper: Promise<unknown>, wait: Promise<unknown>, derived: Promise<unknown>) {
-  const leave = () => interests.get(wait)!.leave();
-  wrapper.then(leave, leave);
+/** Whatever reads `derived` counts as a reader of the wait, but an error handler or cleanup does not. */
+function passReaders(wait: Promise<unknown>, derived: Promise<unknown>): Promise<unknown> {
   Reflect.defineProperty(derived, "constructor", {
     configurable: true,
     get: () => wait.constructor,
   });
   for (const name of ["catch", "finally"] as const) {
-    const plain = derived[name].bind(derived) as (callback: () => void) => unknown;
+    const plain = derived[name].bind(derived) as (callback: () => void) => Promise<unknown>;
     Reflect.defineProperty(derived, name, {
-      value: (callback: () => void) => withoutReading(() => plain(callback)),
+      value: (callback: () => void) =>
+        passReaders(
+          wait,
+          withoutReading(() => plain(callback)),
+        ),
     });
   }
+  return derived;
 }
 
 function withoutReading<T>(subscribe: () => T): T {
@@ -216,10 +224,8 @@ function follow(scope: Scope, members: unknown[], race: Promise<unknown>): Promi
   const entered = members
     .filter(isPlainPromise)
     .map((each) => interests.get(each) ?? trackBranch(scope, each));
-  const signals = entered.filter(({ changed }) => changed);
-  const others = entered.filter(({ changed }) => !changed);
-  const count = (interests: Interest[], change: number) => {
-    for (const interest of interests) {
+  const count = (change: number) => {
+    for (const interest of entered) {
       interest.races = (interest.races ?? 0) + change;
       interest.missed = false;
       interest.changed?.();
@@ -228,21 +234,24 @@ function follow(scope: Scope, members: unknown[], race: Promise<unknown>): Promi
   let isOpen = true;
   let isWanted = true;
   const decided = () => {
-    isOpen = false;
     const rival = rivalIn(scope);
     for (const interest of entered) interest.lostTo = interest.decided++ ? undefined : rival;
     scope.racedAt = now();
     scope.queue.raceDecided();
     scope.queue.races--;
-    count(isWanted ? entered : others, -1);
+    isOpen = false;
+    if (isWanted) count(-1);
   };
   scope.queue.races++;
-  count(entered, 1);
+  count(1);
   race.then(decided, decided);
-  // If the race itself loses, for example to a timeout, so do its waits for signals.
-  if (signals.length && isPlainPromise(race))
-    watchReaders(scope, race, trackBranch(scope, race), (lost) => {
-      if (isOpen && lost === isWanted) count(signals, (isWanted = !lost) ? 1 : -1);
+  // If a race of signals loses, so do its members. Any other member could overtake a paused one.
+  const signals = entered.filter(({ changed }) => changed).length;
+  if (signals && signals === members.length && isPlainPromise(race))
+    watchReaders(scope, race, track(race), (lost) => {
+      if (!isOpen || lost !== isWanted) return;
+      isWanted = !lost;
+      count(lost ? -1 : 1);
     });
   return race;
 }

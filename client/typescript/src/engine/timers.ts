@@ -5,7 +5,7 @@ import type { Latch } from "../latch.js";
 import type { History } from "./history.js";
 import type { Item } from "./journal.js";
 import { type Site, TimerSites } from "./timer-sites.js";
-import { Executors } from "./wrappers.js";
+import { Executors, ringIn } from "./wrappers.js";
 
 const PREFIX = "caxton-timer-";
 // Polling loops and timeouts that are never cleared must not use up the run's entries.
@@ -124,7 +124,7 @@ export class Timers {
       this.isRinging = true;
       const ring = () => callback.apply(timer, args ?? []);
       this.executors.calls.clear();
-      if (executor) executor.ring(ring);
+      if (executor) ringIn(executor, ring);
       else ring();
     };
     const watched = this.#recorded && { timer, millis, end: AsyncResource.bind(call) };

@@ -32,9 +32,17 @@ export const isResolver = (value: unknown): boolean =>
 
 /** A wait for a signal. */
 export interface Wrapped {
-  /** The executor that has read it last. */
-  readIn?: Executor;
+  /** The executors that have read it, and have not timed out. */
+  readonly readIn: Set<Executor>;
   giveUp(): void;
+}
+
+let ringing: Executor | undefined;
+
+/** Gives up a wait for the executor whose timer is ending, unless another executor still needs it. */
+export function timeOut(wait: Wrapped): void {
+  if (ringing) wait.readIn.delete(ringing);
+  if (!ringing || !wait.readIn.size) wait.giveUp();
 }
 
 /** One call of the function that is passed to `new Promise`. */
@@ -43,12 +51,16 @@ export class Executor {
   readonly waits = new Set<Wrapped>();
   /** The line and column of its latest statement, as one number. */
   position = 0;
+}
 
-  /** Runs the callback of one of its timers, which is a timeout if it settles a promise. */
-  ring(callback: () => void): void {
-    const waits = [...this.waits].filter(({ readIn }) => readIn === this);
-    if (!waits.length) callback();
-    else if (settlesPromise(callback)) for (const wait of waits) wait.giveUp();
+/** Runs the callback of an executor's timer, which is a timeout if it settles a promise. */
+export function ringIn(executor: Executor, callback: () => void): void {
+  ringing = executor;
+  try {
+    if (!executor.waits.size) callback();
+    else if (settlesPromise(callback)) executor.waits.forEach(timeOut);
+  } finally {
+    ringing = undefined;
   }
 }
 
@@ -72,6 +84,7 @@ export class Executors {
       this.calls.set(caller, (executor = new Executor()));
     executor.sites.add(site);
     executor.position = position;
+    wait?.readIn.add(executor);
     if (wait && this.waits.has(wait)) executor.waits.add(wait);
     return executor;
   }
