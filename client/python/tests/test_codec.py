@@ -8,6 +8,7 @@ from typing import Annotated, Any, Generic, Literal, NamedTuple, TypedDict, Type
 from uuid import UUID
 from zoneinfo import ZoneInfo
 
+import pydantic
 import pytest
 from pydantic import BaseModel, Field
 
@@ -110,6 +111,16 @@ class Ledger[Key](Page[Decimal]):
     key: Key
 
 
+@dataclass
+class ForeignPrice(Price):
+    currency: str
+
+
+@pydantic.dataclasses.dataclass
+class Checked[Value]:
+    value: Value
+
+
 class Weights(BaseModel):
     by_name: dict[str, Annotated[float, {"unit": "kg"}]]
     note: Any = None
@@ -142,6 +153,7 @@ class Model(BaseModel):
         (NetPrice(Decimal("19.99")), NetPrice, '{"value":19.99}'),
         (Payment(Cash("1")), Payment, '{"value":{"type":"Cash","number":"1"}}'),
         ({"items": [Decimal("0.1")], "key": b"a"}, Ledger[bytes], '{"items":[0.1],"key":"YQ=="}'),
+        (Checked(Decimal(20)), Checked[Decimal], '{"value":"20"}'),
         (Weights(by_name={"a": 1.5}, note=None), Weights, '{"by_name":{"a":1.5},"note":null}'),
         ([Box(Cash("1"))], Boxes, '[{"item":{"number":"1"}}]'),
         ({"name": "a", "to": date(2030, 1, 2)}, OpenRow, '{"name":"a","to":"2030-01-02"}'),
@@ -171,11 +183,18 @@ def test_round_trip(value, hint, text):
 
 def test_stored_data_that_does_not_fit_an_inherited_field_stays_plain():
     assert decode(b'{"value":{"a":1}}', Price) == Price({"a": 1})
+    assert decode(b'{"value":{"a":1}}', Checked[Decimal]) == Checked({"a": 1})
     assert decode(b'{"value":{"number":"1"}}', Payment) == Payment({"number": "1"})
 
 
 def test_an_inherited_field_keeps_the_bare_json_of_older_sdks():
     assert encode_bare(Payment(Cash("1")), Payment) == b'{"value":{"number":"1"}}'
+
+
+@pytest.mark.parametrize("hint", [Price, Amount[Decimal], Price | None, Price | Card])
+def test_a_signal_keeps_its_subclass(hint):
+    sent = ForeignPrice(Decimal("19.99"), "EUR")
+    assert decode(encode(sent, sent=True, named=True), hint, sent=True) == sent
 
 
 def test_a_type_argument_overrides_its_default():

@@ -34,6 +34,13 @@ def _with_subclasses(classes: list[Any]) -> list[Any]:
     return classes + _with_subclasses(below) if below else classes
 
 
+def find_subclass(cls: Any, name: str) -> Any:
+    """Returns None unless the name belongs to exactly one subclass, which is not generic."""
+    found = {each for each in _with_subclasses([cls]) if each.__name__ == name}
+    named = found.pop() if len(found) == 1 else cls
+    return None if named is cls or getattr(named, "__parameters__", ()) else named
+
+
 def find_class(note: dict[str, Any], hint: Any) -> Any:
     """The reader may have the class in another module, or have renamed the declared class."""
     name, declared = note["class"], mentioned_classes(hint)

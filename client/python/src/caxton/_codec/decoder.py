@@ -9,6 +9,7 @@ from types import GenericAlias
 from typing import Any, Literal, NamedTuple
 
 from caxton._codec import models, notes
+from caxton._codec.classes import find_subclass
 from caxton._codec.encoder import Style, write
 from caxton._codec.records import class_of, field_types, is_record, is_response, origin
 from caxton._codec.syntax import Marked, hide, parse, plain
@@ -21,6 +22,7 @@ from caxton._codec.types import (
     at,
     extra_items,
     fields,
+    generic_adapter,
     is_inherited,
     item_types,
     pydantic_adapter,
@@ -58,11 +60,22 @@ def convert(value: Any, hint: Any, checks: Checks) -> Any:
         found = dict
         if "class" in value.note and any(is_record(kind) for kind, _ in alternatives(hint)):
             return _restore(value, hint, checks)
+        if (
+            "name" in value.note
+            and is_record(cls)
+            and (sent := find_subclass(cls, value.note["name"]))
+        ):
+            with contextlib.suppress(Mismatch):
+                return convert(value, sent, checks)
     if cls is UNION:
         return _union(value, args, checks)
     if cls is Literal:
         return _choice(value, args)
     if adapter := pydantic_adapter(cls):
+        if args and is_record(cls):
+            # Older SDKs stored any JSON in the generic fields of a Pydantic dataclass.
+            with contextlib.suppress(Exception):
+                return models.validate(value, generic_adapter(cls[args]))
         return models.validate(value, adapter)
     if (layout := fields(cls, args)) is not None:
         if found is dict:

@@ -251,3 +251,9 @@ def pydantic_adapter(cls: Any, *alternatives: Any) -> Any:
             functools.reduce(operator.or_, alternatives, cls)
         )
     return None
+
+
+@cache_by_hint
+def generic_adapter(hint: Any) -> Any:
+    """Unlike a generic model, a generic Pydantic dataclass has no class for each subscription."""
+    return sys.modules["pydantic"].TypeAdapter(hint)
