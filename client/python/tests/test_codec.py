@@ -116,6 +116,11 @@ class ForeignPrice(Price):
     currency: str
 
 
+@dataclass
+class Taxed[Value](Amount[Value]):
+    tax: Value
+
+
 @pydantic.dataclasses.dataclass
 class Checked[Value]:
     value: Value
@@ -195,6 +200,19 @@ def test_an_inherited_field_keeps_the_bare_json_of_older_sdks():
 def test_a_signal_keeps_its_subclass(hint):
     sent = ForeignPrice(Decimal("19.99"), "EUR")
     assert decode(encode(sent, sent=True, named=True), hint, sent=True) == sent
+
+
+def test_a_signal_keeps_its_subclass_beside_an_uncollected_definition():
+    class Tip(Price):
+        pass
+
+    sent = dataclass(slots=True)(Tip)(Decimal(1))
+    assert decode(encode(sent, sent=True, named=True), Price, sent=True) == sent
+
+
+def test_a_signal_keeps_its_generic_subclass():
+    sent = Taxed(Decimal("19.99"), Decimal("0.1"))
+    assert decode(encode(sent, sent=True, named=True), Amount[Decimal], sent=True) == sent
 
 
 def test_a_type_argument_overrides_its_default():

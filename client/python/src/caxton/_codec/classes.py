@@ -6,7 +6,7 @@ from enum import Enum
 from typing import Any, get_args
 
 from caxton._codec.records import is_record, origin
-from caxton._codec.types import Mismatch, alternatives
+from caxton._codec.types import Mismatch, alternatives, record_bases
 
 
 def qualified_name(cls: Any) -> str:
@@ -34,11 +34,16 @@ def _with_subclasses(classes: list[Any]) -> list[Any]:
     return classes + _with_subclasses(below) if below else classes
 
 
-def find_subclass(cls: Any, name: str) -> Any:
-    """Returns None unless the name belongs to exactly one subclass, which is not generic."""
-    found = {each for each in _with_subclasses([cls]) if each.__name__ == name}
-    named = found.pop() if len(found) == 1 else cls
-    return None if named is cls or getattr(named, "__parameters__", ()) else named
+def find_subclass(cls: Any, args: tuple[Any, ...], name: str) -> Any:
+    """Returns the only subclass with this name, unless a type parameter of it stays unbound."""
+    # A dataclass with slots replaces its first definition, which lingers until it is collected.
+    found = {qualified_name(c): c for c in _with_subclasses([cls]) if c.__name__ == name}
+    if len(found) != 1 or (named := found.popitem()[1]) is cls:
+        return None
+    if not (parameters := getattr(named, "__parameters__", ())):
+        return named
+    passes_all = len(parameters) == len(args) and (cls, args) in record_bases(named, args)
+    return named[args] if passes_all else None
 
 
 def find_class(note: dict[str, Any], hint: Any) -> Any:

@@ -63,7 +63,7 @@ def convert(value: Any, hint: Any, checks: Checks) -> Any:
         if (
             "name" in value.note
             and is_record(cls)
-            and (sent := find_subclass(cls, value.note["name"]))
+            and (sent := find_subclass(cls, args, value.note["name"]))
         ):
             with contextlib.suppress(Mismatch):
                 return convert(value, sent, checks)

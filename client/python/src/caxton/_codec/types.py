@@ -182,7 +182,7 @@ def _inherited(cls: Any, args: tuple[Any, ...], hints: dict[str, Any]) -> dict[s
     # A TypedDict's annotations include those of its bases.
     own = {} if hasattr(cls, "__required_keys__") else get_annotations(cls, format=Format.STRING)
     found: dict[str, Any] = {}
-    for base in _record_bases(cls, args):
+    for base in record_bases(cls, args):
         found = {name: hint for name, (hint, _) in (fields(*base) or {}).items()} | found
     return {
         name: Annotated[found[name], _INHERITED]
@@ -195,7 +195,7 @@ def is_inherited(hint: Any) -> bool:
     return get_origin(hint) is Annotated and _INHERITED in hint.__metadata__
 
 
-def _record_bases(cls: Any, args: tuple[Any, ...]) -> abc.Iterator[tuple[Any, tuple[Any, ...]]]:
+def record_bases(cls: Any, args: tuple[Any, ...]) -> abc.Iterator[tuple[Any, tuple[Any, ...]]]:
     for base in types.get_original_bases(cls):
         owner = get_origin(base) or base
         if any(hasattr(owner, mark) for mark in _RECORD_MARKS):
@@ -211,7 +211,7 @@ def extra_items(cls: Any, args: tuple[Any, ...]) -> Any:
     extra = getattr(cls, "__extra_items__", typing.NoExtraItems)
     if extra is not typing.NoExtraItems:
         return None if extra is typing.Never else _bind(_resolved(lambda: extra, cls), cls, args)
-    return next(filter(None, (extra_items(*base) for base in _record_bases(cls, args))), None)
+    return next(filter(None, (extra_items(*base) for base in record_bases(cls, args))), None)
 
 
 def _resolved(get_hint: abc.Callable[[], Any], owner: Any) -> Any:
