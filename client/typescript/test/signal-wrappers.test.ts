@@ -49,6 +49,12 @@ wrappers["an executor after a delay"] = async (begin, millis, run) => {
 };
 wrappers["p-timeout"] = (begin, milliseconds) =>
   pTimeout(begin(), { milliseconds, fallback: () => "late" });
+wrappers["an executor and then p-timeout"] = async (begin, millis, run) => {
+  const wait = begin();
+  await run.step("prepare", () => 0);
+  await executors[0]![1](() => wait, millis, run);
+  return wrappers["p-timeout"]!(() => wait, millis, run);
+};
 wrappers["a race"] = (begin, millis) => Promise.race([begin(), sleep(millis, "late")]);
 for (const [name, deadline] of Object.entries(deadlines))
   wrappers[`withResolvers and a ${name}`] = (begin, millis, run) => {
@@ -131,6 +137,34 @@ const readers: Record<string, (run: Run, remind: () => Promise<unknown>) => Prom
     await run.sleep("rest", 20);
     return Promise.race([done, Promise.resolve("unread")]);
   },
+  async "a second race of the same wait and other work"(run, remind) {
+    const members = [run.signal("x"), run.signal("stop").then(() => "stop")];
+    await wrappers["p-timeout"]!(() => Promise.race(members), 5, run);
+    await remind();
+    await run.sleep("rest", 20);
+    return Promise.race(members);
+  },
+  async "a second race that is open when the signal arrives"(run, remind) {
+    const members = [run.signal("x"), run.signal("stop").then(() => "stop")];
+    await wrappers["a race"]!(() => Promise.race(members), 5, run);
+    return (await Promise.all([Promise.race(members), remind()]))[0];
+  },
+  async "a peek at a race"(run, remind) {
+    const either = Promise.race([run.signal("x"), run.signal("y")]);
+    await Promise.race([either, Promise.resolve()]);
+    await remind();
+    await run.sleep("rest", 50);
+    return Promise.race([either, Promise.resolve("unread")]);
+  },
+  async "a race whose other member has a listener"(run, remind) {
+    const [x, y] = [run.signal("x"), run.signal("y")];
+    void y.then(String);
+    const either = Promise.race([x, y]);
+    await wrappers["p-timeout"]!(() => either, 5, run);
+    await remind();
+    await run.sleep("rest", 50);
+    return Promise.race([either, Promise.resolve("unread")]);
+  },
   "a rejecting resolver in an executor": (run, remind) =>
     new Promise((resolve, reject) => {
       const stop = Promise.withResolvers();
@@ -193,6 +227,22 @@ for (const cachedRuns of [0, 10])
           return [first, second, third];
         });
         assert.deepEqual(result, ["late", 7, 8], name);
+      }
+    },
+
+    async "a race with other work that drops a signal after its timeout fails the run"({
+      call,
+      signal,
+    }) {
+      for (const [name, wrapper] of Object.entries(wrappers)) {
+        const dropping = call(async (run) => {
+          const stop = run.signal("stop").then(() => "stop");
+          await wrapper(() => Promise.race([run.signal("x"), stop]), 20, run);
+          await run.step("send", () => signal(run, "x", 7));
+          await run.sleep("rest", 50);
+          await run.signal("again", { name: "x", timeout: "5s" });
+        });
+        await assert.rejects(dropping, /'x' received signal 'x' after .* lost a race/, name);
       }
     },
 

@@ -31,6 +31,10 @@ class Interest implements Wrapped {
   readonly readIn = new Set<Executor>();
   /** It also has a reader outside any wrapper. */
   shared = false;
+  /** It is a wait for a signal, or a race of only such waits, so it can stop consuming. */
+  pausable = false;
+  /** Its last race had a member that had already settled, so the code only looks at it. */
+  peeked = false;
   /** `finally` and the combinators count twice, so their functions never pass for the only reader. */
   readers = 0;
 
@@ -57,12 +61,14 @@ class Interest implements Wrapped {
 /** The waits of one scope for one name. */
 interface Waits {
   last?: [Operation, Interest];
-  missed?: [Operation, Interest];
+  /** The signal is lost unless one of these promises is read after all. */
+  missed?: [Operation, ...Interest[]];
   /** A losing branch has turned this signal into some other value. */
-  converted?: [Operation, Interest];
+  converted?: [Operation, ...Interest[]];
 }
 
 const interests = new WeakMap<object, Interest>();
+const byOperation = new WeakMap<Operation, Interest>();
 const waits = new WeakMap<Scope, Map<string, Waits>>();
 /** The steps and effects of handlers, by their promises. */
 export const localCalls = new WeakMap<object, Operation>();
@@ -97,6 +103,8 @@ export function watchSignal(
   changed: (lost: boolean) => void,
 ): void {
   const interest = track(promise);
+  interest.pausable = true;
+  byOperation.set(operation, interest);
   watchReaders(scope, promise, interest, changed, operation);
   const named = waitsFor(scope, operation);
   const [last, use] = named.last ?? [];
@@ -106,7 +114,7 @@ export function watchSignal(
   named.last = [operation, interest];
 }
 
-/** `promise` is a wait for a signal, or a race of such waits, which has no `operation`. */
+/** `promise` is a wait for a signal, or a race that contains one, which has no `operation`. */
 function watchReaders(
   scope: Scope,
   promise: Promise<unknown>,
@@ -204,9 +212,9 @@ export function findAnyLostSignal(scope: Scope): Error | undefined {
   ).find(Boolean);
 }
 
-function lostIn(missed?: [Operation, Interest]): Error | undefined {
-  const [loser, interest] = missed ?? [];
-  if (!loser || !interest?.missed) return undefined;
+function lostIn(missed?: [Operation, ...Interest[]]): Error | undefined {
+  const [loser, ...promises] = missed ?? [];
+  if (!loser || !promises.every((each) => each.missed)) return undefined;
   return new FinalFailure(
     `'${loser.key}' received signal '${loser.signal!.name}' after its branch had lost a race, so nothing read it. ` +
       "Pass run.signal(...) itself to Promise.race, or use its timeout option or run.any",
@@ -233,9 +241,13 @@ function follow(scope: Scope, members: unknown[], race: Promise<unknown>): Promi
   };
   let isOpen = true;
   let isWanted = true;
+  let isNew = true;
   const decided = () => {
     const rival = rivalIn(scope);
-    for (const interest of entered) interest.lostTo = interest.decided++ ? undefined : rival;
+    for (const interest of entered) {
+      interest.lostTo = interest.decided++ ? undefined : rival;
+      interest.peeked = isNew;
+    }
     scope.racedAt = now();
     scope.queue.raceDecided();
     scope.queue.races--;
@@ -245,14 +257,20 @@ function follow(scope: Scope, members: unknown[], race: Promise<unknown>): Promi
   scope.queue.races++;
   count(1);
   race.then(decided, decided);
-  // If a race of signals loses, so do its members. Any other member could overtake a paused one.
-  const signals = entered.filter(({ changed }) => changed).length;
-  if (signals && signals === members.length && isPlainPromise(race))
-    watchReaders(scope, race, track(race), (lost) => {
-      if (!isOpen || lost !== isWanted) return;
-      isWanted = !lost;
-      count(lost ? -1 : 1);
-    });
+  if (!isPlainPromise(race) || !entered.some(({ changed }) => changed)) return race;
+  void Promise.resolve()
+    .then()
+    .then(() => (isNew = false));
+  // If a race loses, so do its signals. But a member that continues could overtake a paused one, so
+  // a race with such a member continues as a branch.
+  const pausable = entered.filter((each) => each.pausable).length === members.length;
+  const interest = Object.assign(trackBranch(scope, race), { pausable });
+  watchReaders(scope, race, interest, (lost) => {
+    if (!pausable || !isOpen || lost !== isWanted) return;
+    if (lost && (interest.peeked || entered.some(({ read, races }) => read || races! > 1))) return;
+    isWanted = !lost;
+    count(lost ? -1 : 1);
+  });
   return race;
 }
 
@@ -276,8 +294,11 @@ function trackBranch(scope: Scope, branch: Promise<unknown>): Interest {
     const parts: unknown[] = result && typeof result === "object" ? Object.values(result) : [];
     const same =
       cause.value !== undefined && (result === cause.value || parts.includes(cause.value));
-    interest.missed = same || tags.has(branch);
-    if (interest.missed) waitsFor(scope, cause)[same ? "missed" : "converted"] = [cause, interest];
+    // A wait that is itself a member of races may have another reader.
+    const raced = [byOperation.get(cause)].filter((each) => each?.decided) as Interest[];
+    if (raced.some((each) => !each.lost || each.decided > 1) || !(same || tags.has(branch))) return;
+    for (const each of [interest, ...raced]) each.missed = true;
+    waitsFor(scope, cause)[same ? "missed" : "converted"] = [cause, interest, ...raced];
   };
   branch.then(fulfilled, () => undefined);
   return interest;

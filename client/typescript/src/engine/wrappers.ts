@@ -48,7 +48,8 @@ export function timeOut(wait: Wrapped): void {
 /** One call of the function that is passed to `new Promise`. */
 export class Executor {
   readonly sites = new Set<string>();
-  readonly waits = new Set<Wrapped>();
+  /** The waits that it has read, and whether each was new. An older one may have other uses. */
+  readonly waits = new Map<Wrapped, boolean>();
   /** The line and column of its latest statement, as one number. */
   position = 0;
 }
@@ -58,7 +59,10 @@ export function ringIn(executor: Executor, callback: () => void): void {
   ringing = executor;
   try {
     if (!executor.waits.size) callback();
-    else if (settlesPromise(callback)) executor.waits.forEach(timeOut);
+    else if (settlesPromise(callback))
+      for (const [wait, isNew] of executor.waits)
+        if (isNew) timeOut(wait);
+        else wait.readIn.delete(executor);
   } finally {
     ringing = undefined;
   }
@@ -85,7 +89,7 @@ export class Executors {
     executor.sites.add(site);
     executor.position = position;
     wait?.readIn.add(executor);
-    if (wait && this.waits.has(wait)) executor.waits.add(wait);
+    if (wait) executor.waits.set(wait, this.waits.has(wait));
     return executor;
   }
 
