@@ -48,6 +48,23 @@ async def test_a_plain_timeout_holds_in_a_replay_and_consumes_no_signal(app, wor
     assert len(starts) == len(set(starts))
 
 
+async def test_a_wait_that_timed_out_inside_a_finished_step_consumes_no_signal(app):
+    async def poll(run):
+        await asyncio.gather(asyncio.wait_for(run.signal("x"), 0.3), return_exceptions=True)
+
+    @app.task(backoff=0)
+    async def polling(run: Run):
+        await run.step("poll", poll, run)
+        if run.attempt == 1:
+            # As after a crash, no further write shows this pass that the signal has arrived.
+            await polling.handle(run.id).signal("x", 7)
+        replay(run)
+        return await run.signal("again", "x", timeout=5)
+
+    async with app.worker():
+        assert await polling.call(timeout=30) == 7
+
+
 async def test_a_timeout_that_begins_no_operation_holds_in_a_replay(app):
     gate, passes = Gate(), []
 

@@ -268,19 +268,24 @@ final class AdvanceRuns {
 
   private RunResult.Builder dispatch(
       Fleet fleet, StoredRun.Builder run, Agent agent, RunItem item) {
-    return switch (item.getActionCase()) {
-      case BEGIN -> runs.effects.begin(fleet, run, agent, item);
-      case END -> runs.effects.end(fleet, run, item);
-      case ASK -> ask(fleet, run, item);
-      case DELEGATE -> delegate(fleet, run, item);
-      case PART ->
-          runs.parts.add(run, item).map(Entries::rejected).orElseGet(RunResult::newBuilder);
-      case STEP -> runs.effects.step(fleet, run, agent, item);
-      case SLEEP, RECEIVE, CHILD, QUESTION, JOIN, CLEANUP, CANCEL, UNREAD, ACTION_NOT_SET ->
-          waitItems.apply(fleet, run, agent, item);
-      case PROCEED -> RunResult.newBuilder();
-      case SPENDING, RESUME -> throw new IllegalStateException("was not checked: " + item);
-    };
+    RunResult.Builder result =
+        switch (item.getActionCase()) {
+          case BEGIN -> runs.effects.begin(fleet, run, agent, item);
+          case END -> runs.effects.end(fleet, run, item);
+          case ASK -> ask(fleet, run, item);
+          case DELEGATE -> delegate(fleet, run, item);
+          case PART ->
+              runs.parts.add(run, item).map(Entries::rejected).orElseGet(RunResult::newBuilder);
+          case STEP -> runs.effects.step(fleet, run, agent, item);
+          case SLEEP, RECEIVE, CHILD, QUESTION, JOIN, CLEANUP, CANCEL, UNREAD, ACTION_NOT_SET ->
+              waitItems.apply(fleet, run, agent, item);
+          case PROCEED -> RunResult.newBuilder();
+          case SPENDING, RESUME -> throw new IllegalStateException("was not checked: " + item);
+        };
+    if (item.hasStep() || item.hasEnd()) {
+      runs.wakeups.callReported(fleet, run, item.getKey());
+    }
+    return result;
   }
 
   private RunResult.Builder ask(Fleet fleet, StoredRun.Builder run, RunItem item) {

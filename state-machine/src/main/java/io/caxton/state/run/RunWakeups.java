@@ -6,11 +6,13 @@ import io.caxton.state.index.RowKeys;
 import io.caxton.state.replica.IndexedRows;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.wait.Waits;
+import io.caxton.v1.EntryKind;
 import io.caxton.v1.RecordedEffect;
 import io.caxton.v1.StoredJob;
 import io.caxton.v1.StoredRun;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
@@ -151,6 +153,35 @@ final class RunWakeups {
         && !waits.isWaiting(fleet, run.getSubject())) {
       rows.put(fleet, run.clearAwaited().clearAwaitedToken().build());
     }
+  }
+
+  /**
+   * A replay skips a finished step or effect, so nothing would read or give back a signal that a
+   * wait inside it consumed later.
+   */
+  void callReported(Fleet fleet, StoredRun.Builder run, String key) {
+    String prefix = key + '/';
+    if (!replica.progress().hasSafeguards()
+        || run.getAwaitedList().stream().noneMatch(each -> each.startsWith(prefix))) {
+      return;
+    }
+    RecordedEffect call = effects.find(fleet, run.getId(), key);
+    if (call == null || !Entries.isSettled(call)) {
+      return;
+    }
+    List<String> kept =
+        run.getAwaitedList().stream()
+            .filter(each -> !each.startsWith(prefix) || !isSignalIn(fleet, run.getId(), key, each))
+            .toList();
+    run.clearAwaited().addAllAwaited(kept);
+  }
+
+  /** The origin tells a nested wait from one in a scope that has the same name as the call. */
+  private boolean isSignalIn(Fleet fleet, String runId, String callKey, String waitKey) {
+    RecordedEffect wait = effects.find(fleet, runId, waitKey);
+    return wait != null
+        && wait.getKind() == EntryKind.ENTRY_KIND_SIGNAL
+        && wait.getOrigin().getScopeLength() > callKey.codePointCount(0, callKey.length());
   }
 
   /**

@@ -51,6 +51,17 @@ class OutcomesTest extends RunFixture {
   }
 
   @Test
+  void shouldLetNoWaitInsideAFinishedStepConsumeASignal() {
+    send(receive("poll/inside").setOrigin(Origin.newBuilder().setScopeLength("poll/".length())));
+    send(receive("poll/in-a-scope"));
+    await(keys("poll/inside", "poll/in-a-scope"));
+    send(step("poll", ""));
+    signal("", "first");
+    assertThat(entry("poll/inside").getState()).isEqualTo(EffectState.EFFECT_STATE_WAITING);
+    assertThat(result("poll/in-a-scope")).isEqualTo("first");
+  }
+
+  @Test
   void shouldWakeForAChildThatIsNotListed() {
     send(child("c", false));
     send(receive("a"));
