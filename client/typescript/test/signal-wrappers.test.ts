@@ -156,14 +156,11 @@ const readers: Record<string, (run: Run, remind: () => Promise<unknown>) => Prom
     await run.sleep("rest", 50);
     return Promise.race([either, Promise.resolve("unread")]);
   },
-  async "a race whose other member has a listener"(run, remind) {
-    const [x, y] = [run.signal("x"), run.signal("y")];
-    void y.then(String);
-    const either = Promise.race([x, y]);
-    await wrappers["p-timeout"]!(() => either, 5, run);
+  async "a second race of a branch that returns the signal"(run, remind) {
+    const members = [run.signal("x").then((payload) => payload), run.signal("stop")];
+    await wrappers["p-timeout"]!(() => Promise.race(members), 5, run);
     await remind();
-    await run.sleep("rest", 50);
-    return Promise.race([either, Promise.resolve("unread")]);
+    return Promise.race(members);
   },
   "a rejecting resolver in an executor": (run, remind) =>
     new Promise((resolve, reject) => {
@@ -217,7 +214,9 @@ for (const cachedRuns of [0, 10])
       for (const [name, wrapper] of Object.entries(wrappers)) {
         const result = await call(async (run) => {
           let either!: Promise<unknown>;
-          const begin = () => (either = Promise.race([run.signal("x"), run.signal("y")]));
+          const stop = run.signal("y");
+          void stop.then(String);
+          const begin = () => (either = Promise.race([run.signal("x"), stop]));
           const first = await wrapper(begin, 20, run);
           await run.step("send", () => signal(run, "x", 7));
           const second = await run.signal("again", { name: "x", timeout: "5s" });
@@ -244,6 +243,17 @@ for (const cachedRuns of [0, 10])
         });
         await assert.rejects(dropping, /'x' received signal 'x' after .* lost a race/, name);
       }
+    },
+
+    async "a wait that timed out inside a finished step consumes no signal"({ call, signal }) {
+      const result = await call(async (run) => {
+        await run.step("poll", () => wrappers["p-timeout"]!(() => run.signal("x"), 300, run));
+        // As after a crash, no further write shows this pass that the signal has arrived.
+        if (run.attempt === 1) await signal(run, "x", 7);
+        replay(run);
+        return run.signal("again", { name: "x", timeout: "5s" });
+      });
+      assert.equal(result, 7);
     },
 
     async "a timeout leaves the other waits of its helper alone"({ call, signal }) {

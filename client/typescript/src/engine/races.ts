@@ -33,6 +33,10 @@ class Interest implements Wrapped {
   shared = false;
   /** It is a wait for a signal, or a race of only such waits, so it can stop consuming. */
   pausable = false;
+  /** The wait for a signal whose promise it is. */
+  operation?: Operation;
+  /** It is a branch that has returned. */
+  fulfilled = false;
   /** Its last race had a member that had already settled, so the code only looks at it. */
   peeked = false;
   /** `finally` and the combinators count twice, so their functions never pass for the only reader. */
@@ -68,7 +72,6 @@ interface Waits {
 }
 
 const interests = new WeakMap<object, Interest>();
-const byOperation = new WeakMap<Operation, Interest>();
 const waits = new WeakMap<Scope, Map<string, Waits>>();
 /** The steps and effects of handlers, by their promises. */
 export const localCalls = new WeakMap<object, Operation>();
@@ -104,8 +107,8 @@ export function watchSignal(
 ): void {
   const interest = track(promise);
   interest.pausable = true;
-  byOperation.set(operation, interest);
-  watchReaders(scope, promise, interest, changed, operation);
+  interest.operation = operation;
+  watchReaders(scope, promise, interest, changed);
   const named = waitsFor(scope, operation);
   const [last, use] = named.last ?? [];
   // A wait that the handler has only prepared cannot have lost, so it keeps its precedence.
@@ -114,14 +117,14 @@ export function watchSignal(
   named.last = [operation, interest];
 }
 
-/** `promise` is a wait for a signal, or a race that contains one, which has no `operation`. */
+/** `promise` is a wait for a signal, or a race that contains one. */
 function watchReaders(
   scope: Scope,
   promise: Promise<unknown>,
   interest: Interest,
   changed: (lost: boolean) => void,
-  operation?: Operation,
 ): void {
+  const { operation } = interest;
   const { executors } = scope.timers!;
   executors.waits.add(interest);
   interest.changed = () => {
@@ -261,13 +264,13 @@ function follow(scope: Scope, members: unknown[], race: Promise<unknown>): Promi
   void Promise.resolve()
     .then()
     .then(() => (isNew = false));
-  // If a race loses, so do its signals. But a member that continues could overtake a paused one, so
-  // a race with such a member continues as a branch.
+  // If a race loses, so do its signals. But any other member could overtake a paused one, so a
+  // race with such a member continues as a branch.
   const pausable = entered.filter((each) => each.pausable).length === members.length;
-  const interest = Object.assign(trackBranch(scope, race), { pausable });
+  const interest = Object.assign(trackBranch(scope, race, entered), { pausable });
   watchReaders(scope, race, interest, (lost) => {
     if (!pausable || !isOpen || lost !== isWanted) return;
-    if (lost && (interest.peeked || entered.some(({ read, races }) => read || races! > 1))) return;
+    if (lost && interest.peeked) return;
     isWanted = !lost;
     count(lost ? -1 : 1);
   });
@@ -284,18 +287,19 @@ function isPlainPromise(value: unknown): value is Promise<unknown> {
 }
 
 /** A branch may act on a signal itself. Only one that returns the payload has missed it. */
-function trackBranch(scope: Scope, branch: Promise<unknown>): Interest {
+function trackBranch(scope: Scope, branch: Promise<unknown>, members: Interest[] = []): Interest {
   const interest = track(branch);
   const call = localCalls.get(branch);
   if (call) call.interest = interest;
   const fulfilled = (result: unknown) => {
     const cause = scope.delivering;
+    interest.fulfilled = true;
     if (!interest.lost || !cause?.signal || result === undefined) return;
     const parts: unknown[] = result && typeof result === "object" ? Object.values(result) : [];
     const same =
       cause.value !== undefined && (result === cause.value || parts.includes(cause.value));
-    // A wait that is itself a member of races may have another reader.
-    const raced = [byOperation.get(cause)].filter((each) => each?.decided) as Interest[];
+    // If the branch is a race, its winner may have another reader.
+    const raced = members.filter((each) => each.fulfilled || each.operation === cause);
     if (raced.some((each) => !each.lost || each.decided > 1) || !(same || tags.has(branch))) return;
     for (const each of [interest, ...raced]) each.missed = true;
     waitsFor(scope, cause)[same ? "missed" : "converted"] = [cause, interest, ...raced];
