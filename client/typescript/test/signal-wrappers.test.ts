@@ -55,6 +55,11 @@ wrappers["an executor and then p-timeout"] = async (begin, millis, run) => {
   await executors[0]![1](() => wait, millis, run);
   return wrappers["p-timeout"]!(() => wait, millis, run);
 };
+wrappers["a peek and then p-timeout"] = async (begin, millis, run) => {
+  const wait = begin();
+  await Promise.race([wait, Promise.resolve()]);
+  return wrappers["p-timeout"]!(() => wait, millis, run);
+};
 wrappers["a race"] = (begin, millis) => Promise.race([begin(), sleep(millis, "late")]);
 for (const [name, deadline] of Object.entries(deadlines))
   wrappers[`withResolvers and a ${name}`] = (begin, millis, run) => {
@@ -162,6 +167,13 @@ const readers: Record<string, (run: Run, remind: () => Promise<unknown>) => Prom
     await remind();
     return Promise.race(members);
   },
+  async "an earlier race of the same wait"(run, remind) {
+    const members = [run.signal("x"), run.signal("stop").then(() => "stop")];
+    const patient = Promise.race(members);
+    await wrappers["p-timeout"]!(() => Promise.race(members), 5, run);
+    await remind();
+    return patient;
+  },
   "a rejecting resolver in an executor": (run, remind) =>
     new Promise((resolve, reject) => {
       const stop = Promise.withResolvers();
@@ -236,7 +248,9 @@ for (const cachedRuns of [0, 10])
       for (const [name, wrapper] of Object.entries(wrappers)) {
         const dropping = call(async (run) => {
           const stop = run.signal("stop").then(() => "stop");
-          await wrapper(() => Promise.race([run.signal("x"), stop]), 20, run);
+          const wait = run.signal("x");
+          await Promise.race([wait, run.sleep("first", 1)]);
+          await wrapper(() => Promise.race([wait, stop]), 20, run);
           await run.step("send", () => signal(run, "x", 7));
           await run.sleep("rest", 50);
           await run.signal("again", { name: "x", timeout: "5s" });

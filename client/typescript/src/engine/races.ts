@@ -27,6 +27,8 @@ class Interest implements Wrapped {
   /** It is set only after its first race, because code that polls a call still wants it. */
   lostTo?: Rival;
   decided = 0;
+  /** It entered its last race while another was open. */
+  overlaps = false;
   changed?: () => void;
   readonly readIn = new Set<Executor>();
   /** It also has a reader outside any wrapper. */
@@ -45,13 +47,14 @@ class Interest implements Wrapped {
   /** One of the readers can no longer pass a value on. */
   leave(): void {
     if (--this.readers > 0) return;
-    this.read = this.shared = false;
+    this.read = this.shared = this.peeked = false;
     this.races ??= 0;
     this.changed?.();
   }
 
   giveUp(): void {
     this.readIn.clear();
+    this.peeked = false;
     this.races ??= 0;
     this.read = this.shared;
     this.changed?.();
@@ -258,6 +261,7 @@ function follow(scope: Scope, members: unknown[], race: Promise<unknown>): Promi
     if (isWanted) count(-1);
   };
   scope.queue.races++;
+  for (const interest of entered) interest.overlaps = Boolean(interest.races);
   count(1);
   race.then(decided, decided);
   if (!isPlainPromise(race) || !entered.some(({ changed }) => changed)) return race;
@@ -300,7 +304,7 @@ function trackBranch(scope: Scope, branch: Promise<unknown>, members: Interest[]
       cause.value !== undefined && (result === cause.value || parts.includes(cause.value));
     // If the branch is a race, its winner may have another reader.
     const raced = members.filter((each) => each.fulfilled || each.operation === cause);
-    if (raced.some((each) => !each.lost || each.decided > 1) || !(same || tags.has(branch))) return;
+    if (raced.some((each) => !each.lost || each.overlaps) || !(same || tags.has(branch))) return;
     for (const each of [interest, ...raced]) each.missed = true;
     waitsFor(scope, cause)[same ? "missed" : "converted"] = [cause, interest, ...raced];
   };
