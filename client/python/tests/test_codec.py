@@ -202,12 +202,19 @@ def test_a_signal_keeps_its_subclass(hint):
     assert decode(encode(sent, sent=True, named=True), hint, sent=True) == sent
 
 
-def test_a_signal_keeps_its_subclass_beside_an_uncollected_definition():
+def test_a_signal_that_does_not_fit_its_subclass_is_rejected():
+    sent = encode(ForeignPrice(Decimal(1), "EUR"), sent=True, named=True)
+    with pytest.raises(PayloadError, match="currency"):
+        decode(sent.replace(b'"EUR"', b"7"), Price, sent=True)
+
+
+def test_a_value_keeps_its_subclass_beside_an_uncollected_definition():
     class Tip(Price):
         pass
 
     sent = dataclass(slots=True)(Tip)(Decimal(1))
     assert decode(encode(sent, sent=True, named=True), Price, sent=True) == sent
+    assert decode(encode(sent, Price), Price) == sent
 
 
 def test_a_signal_keeps_its_generic_subclass():

@@ -30,13 +30,18 @@ def mentioned_classes(hint: Any, depth: int = 8) -> list[Any]:
 
 
 def _with_subclasses(classes: list[Any]) -> list[Any]:
-    below = [each for cls in classes for each in type.__subclasses__(cls)]
+    below = [each for cls in classes for each in type.__subclasses__(cls) if not _is_replaced(each)]
     return classes + _with_subclasses(below) if below else classes
+
+
+def _is_replaced(cls: Any) -> bool:
+    """A dataclass with slots replaces its first definition, which lingers until it is collected."""
+    own = vars(cls)
+    return getattr(own.get("__dataclass_params__"), "slots", False) and "__slots__" not in own
 
 
 def find_subclass(cls: Any, args: tuple[Any, ...], name: str) -> Any:
     """Returns the only subclass with this name, unless a type parameter of it stays unbound."""
-    # A dataclass with slots replaces its first definition, which lingers until it is collected.
     found = {qualified_name(c): c for c in _with_subclasses([cls]) if c.__name__ == name}
     if len(found) != 1 or (named := found.popitem()[1]) is cls:
         return None

@@ -65,8 +65,7 @@ def convert(value: Any, hint: Any, checks: Checks) -> Any:
             and is_record(cls)
             and (sent := find_subclass(cls, args, value.note["name"]))
         ):
-            with contextlib.suppress(Mismatch):
-                return convert(value, sent, checks)
+            return convert(value, sent, checks)
     if cls is UNION:
         return _union(value, args, checks)
     if cls is Literal:
