@@ -223,7 +223,7 @@ function lostIn(missed?: [Operation, ...Interest[]]): Error | undefined {
   if (!loser || !promises.every((each) => each.missed)) return undefined;
   return new FinalFailure(
     `'${loser.key}' received signal '${loser.signal!.name}' after its branch had lost a race, so nothing read it. ` +
-      "Pass run.signal(...) itself to Promise.race, or use its timeout option or run.any",
+      "Use the signal's timeout option, or race run.startSignal(...) with run.any",
   );
 }
 
