@@ -48,9 +48,11 @@ async def test_a_plain_timeout_holds_in_a_replay_and_consumes_no_signal(app, wor
     assert len(starts) == len(set(starts))
 
 
-async def test_a_wait_that_timed_out_inside_a_finished_step_consumes_no_signal(app):
+@pytest.mark.parametrize("joined", [True, False])
+async def test_a_wait_that_timed_out_inside_a_finished_step_consumes_no_signal(app, joined):
     async def poll(run):
-        await asyncio.gather(asyncio.wait_for(run.signal("x"), 0.3), return_exceptions=True)
+        wait = run.any("either", await run.start_signal("x")) if joined else run.signal("x")
+        await asyncio.gather(asyncio.wait_for(wait, 0.3), return_exceptions=True)
 
     @app.task(backoff=0)
     async def polling(run: Run):

@@ -171,16 +171,16 @@ final class RunWakeups {
     }
     List<String> kept =
         run.getAwaitedList().stream()
-            .filter(each -> !each.startsWith(prefix) || !isSignalIn(fleet, run.getId(), key, each))
+            .filter(each -> !each.startsWith(prefix) || !receivesIn(fleet, run.getId(), key, each))
             .toList();
     run.clearAwaited().addAllAwaited(kept);
   }
 
   /** The origin tells a nested wait from one in a scope that has the same name as the call. */
-  private boolean isSignalIn(Fleet fleet, String runId, String callKey, String waitKey) {
+  private boolean receivesIn(Fleet fleet, String runId, String callKey, String waitKey) {
     RecordedEffect wait = effects.find(fleet, runId, waitKey);
     return wait != null
-        && wait.getKind() == EntryKind.ENTRY_KIND_SIGNAL
+        && (wait.getKind() == EntryKind.ENTRY_KIND_SIGNAL || Entries.isJoin(wait))
         && wait.getOrigin().getScopeLength() > callKey.codePointCount(0, callKey.length());
   }
 

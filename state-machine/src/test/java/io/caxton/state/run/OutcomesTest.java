@@ -15,6 +15,8 @@ import io.caxton.v1.RecordedEffect;
 import io.caxton.v1.RunOutcomes;
 import io.caxton.v1.Suspend;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class OutcomesTest extends RunFixture {
   @Test
@@ -59,6 +61,18 @@ class OutcomesTest extends RunFixture {
     signal("", "first");
     assertThat(entry("poll/inside").getState()).isEqualTo(EffectState.EFFECT_STATE_WAITING);
     assertThat(result("poll/in-a-scope")).isEqualTo("first");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldLetNoJoinInsideAFinishedStepConsumeASignal(boolean all) {
+    Origin inside = Origin.newBuilder().setScopeLength("poll/".length()).build();
+    send(receive("poll/member").setOrigin(inside));
+    send(join("poll/join", all, "poll/member").setOrigin(inside));
+    await(keys("poll/join"));
+    send(step("poll", ""));
+    signal("", "first");
+    assertThat(entry("poll/member").getState()).isEqualTo(EffectState.EFFECT_STATE_WAITING);
   }
 
   @Test
