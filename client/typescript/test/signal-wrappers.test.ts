@@ -60,6 +60,12 @@ wrappers["a peek and then p-timeout"] = async (begin, millis, run) => {
   await Promise.race([wait, Promise.resolve()]);
   return wrappers["p-timeout"]!(() => wait, millis, run);
 };
+wrappers["p-timeout beside a race"] = async (begin, millis, run) => {
+  const wait = begin();
+  const limited = wrappers["p-timeout"]!(() => wait, millis, run);
+  await Promise.race([wait, Promise.resolve()]);
+  return limited;
+};
 wrappers["a race"] = (begin, millis) => Promise.race([begin(), sleep(millis, "late")]);
 for (const [name, deadline] of Object.entries(deadlines))
   wrappers[`withResolvers and a ${name}`] = (begin, millis, run) => {
@@ -245,18 +251,20 @@ for (const cachedRuns of [0, 10])
       call,
       signal,
     }) {
-      for (const [name, wrapper] of Object.entries(wrappers)) {
-        const dropping = call(async (run) => {
-          const stop = run.signal("stop").then(() => "stop");
-          const wait = run.signal("x");
-          await Promise.race([wait, run.sleep("first", 1)]);
-          await wrapper(() => Promise.race([wait, stop]), 20, run);
-          await run.step("send", () => signal(run, "x", 7));
-          await run.sleep("rest", 50);
-          await run.signal("again", { name: "x", timeout: "5s" });
-        });
-        await assert.rejects(dropping, /'x' received signal 'x' after .* lost a race/, name);
-      }
+      for (const [name, wrapper] of Object.entries(wrappers))
+        for (const polls of [1, 2]) {
+          const dropping = call(async (run) => {
+            const stop = run.signal("stop").then(() => "stop");
+            const wait = run.signal("x");
+            await Promise.race([wait, run.sleep("first", 1)]);
+            for (let poll = 0; poll < polls; poll++)
+              await wrapper(() => Promise.race([wait, stop]), 20, run.scope(`poll-${poll}`));
+            await run.step("send", () => signal(run, "x", 7));
+            await run.sleep("rest", 50);
+            await run.signal("again", { name: "x", timeout: "5s" });
+          });
+          await assert.rejects(dropping, /'x' received signal 'x' after .* lost a race/, name);
+        }
     },
 
     async "a wait that timed out inside a finished step consumes no signal"({ call, signal }) {

@@ -27,9 +27,9 @@ class Interest implements Wrapped {
   /** It is set only after its first race, because code that polls a call still wants it. */
   lostTo?: Rival;
   decided = 0;
-  /** It entered its last race while another was open. */
-  overlaps = false;
-  changed?: () => void;
+  /** It has won a race that had not itself lost. */
+  passedOn = false;
+  changed?: (hasNewReader?: boolean) => void;
   readonly readIn = new Set<Executor>();
   /** It also has a reader outside any wrapper. */
   shared = false;
@@ -130,8 +130,8 @@ function watchReaders(
   const { operation } = interest;
   const { executors } = scope.timers!;
   executors.waits.add(interest);
-  interest.changed = () => {
-    if (interest.read && !executors.running(interest)) interest.shared = true;
+  interest.changed = (hasNewReader) => {
+    if (hasNewReader && !executors.running(interest)) interest.shared = true;
     changed(interest.lost);
   };
   Reflect.defineProperty(promise, "then", {
@@ -261,7 +261,6 @@ function follow(scope: Scope, members: unknown[], race: Promise<unknown>): Promi
     if (isWanted) count(-1);
   };
   scope.queue.races++;
-  for (const interest of entered) interest.overlaps = Boolean(interest.races);
   count(1);
   race.then(decided, decided);
   if (!isPlainPromise(race) || !entered.some(({ changed }) => changed)) return race;
@@ -298,13 +297,14 @@ function trackBranch(scope: Scope, branch: Promise<unknown>, members: Interest[]
   const fulfilled = (result: unknown) => {
     const cause = scope.delivering;
     interest.fulfilled = true;
+    // If the branch is a race, its winner may have another reader.
+    const raced = members.filter((each) => each.fulfilled || (cause && each.operation === cause));
+    for (const each of raced) each.passedOn ||= !interest.lost;
     if (!interest.lost || !cause?.signal || result === undefined) return;
     const parts: unknown[] = result && typeof result === "object" ? Object.values(result) : [];
     const same =
       cause.value !== undefined && (result === cause.value || parts.includes(cause.value));
-    // If the branch is a race, its winner may have another reader.
-    const raced = members.filter((each) => each.fulfilled || each.operation === cause);
-    if (raced.some((each) => !each.lost || each.overlaps) || !(same || tags.has(branch))) return;
+    if (raced.some((each) => !each.lost || each.passedOn) || !(same || tags.has(branch))) return;
     for (const each of [interest, ...raced]) each.missed = true;
     waitsFor(scope, cause)[same ? "missed" : "converted"] = [cause, interest, ...raced];
   };
@@ -323,7 +323,7 @@ function track(promise: Promise<unknown>): Interest {
         interest.read = true;
         interest.readers++;
         interest.missed = false;
-        interest.changed?.();
+        interest.changed?.(true);
       }
       return Promise;
     },
