@@ -202,10 +202,34 @@ def test_a_signal_keeps_its_subclass(hint):
     assert decode(encode(sent, sent=True, named=True), hint, sent=True) == sent
 
 
-def test_a_signal_that_does_not_fit_its_subclass_is_rejected():
+def test_a_signal_keeps_a_subclass_with_its_own_constructor():
+    class Free(Price):
+        def __init__(self):
+            super().__init__(Decimal(0))
+
+    assert decode(encode(Free(), sent=True, named=True), Price, sent=True) == Free()
+
+
+def test_a_signal_keeps_its_subclass_in_a_union_of_models():
+    class Approve(BaseModel):
+        by: str
+
+    class Reject(BaseModel):
+        by: str
+        reason: str
+
+    class Override(Approve):
+        reason: str
+
+    sent = Override(by="a", reason="b")
+    assert decode(encode(sent, sent=True, named=True), Approve | Reject, sent=True) == sent
+
+
+@pytest.mark.parametrize("hint", [Price, Price | Page[int] | Checked[Decimal]])
+def test_a_signal_that_does_not_fit_its_subclass_is_rejected(hint):
     sent = encode(ForeignPrice(Decimal(1), "EUR"), sent=True, named=True)
     with pytest.raises(PayloadError, match="currency"):
-        decode(sent.replace(b'"EUR"', b"7"), Price, sent=True)
+        decode(sent.replace(b'"EUR"', b"7"), hint, sent=True)
 
 
 def test_a_value_keeps_its_subclass_beside_an_uncollected_definition():

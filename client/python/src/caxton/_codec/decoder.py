@@ -11,7 +11,14 @@ from typing import Any, Literal, NamedTuple
 from caxton._codec import models, notes
 from caxton._codec.classes import find_subclass
 from caxton._codec.encoder import Style, write
-from caxton._codec.records import class_of, field_types, is_record, is_response, origin
+from caxton._codec.records import (
+    class_of,
+    field_types,
+    is_built_from_fields,
+    is_record,
+    is_response,
+    origin,
+)
 from caxton._codec.syntax import Marked, hide, parse, plain
 from caxton._codec.text import FORMATS
 from caxton._codec.types import (
@@ -140,7 +147,7 @@ def _restore(value: Marked, hint: Any, checks: Checks) -> Any:
         own: Any = type(record)
         if adapter := pydantic_adapter(own):
             models.revalidate(record, adapter)
-        else:
+        elif is_built_from_fields(cls):
             if getattr(own, "__parameters__", ()):
                 # The defaults of its type parameters may differ from the declared arguments.
                 own = GenericAlias(own, (Any,) * len(own.__parameters__))
@@ -164,6 +171,10 @@ def _union(value: Any, members: tuple[Any, ...], checks: Checks) -> Any:
                 return convert(rest, member, checks)
             if type(value) is Marked and value.note.get("name") == cls.__name__:
                 return convert(value, member, checks)
+        if type(value) is Marked and (name := value.note.get("name")):
+            for member, _ in records:
+                if sent := find_subclass(*split(member), name):
+                    return convert(value, sent, checks)
     if exact in members:
         return convert(value, exact, checks)
     if len(candidates) == 1:

@@ -2,6 +2,8 @@
 
 import dataclasses
 import functools
+import inspect
+from annotationlib import Format
 from collections import abc, deque
 from typing import Any
 
@@ -36,6 +38,19 @@ def is_response(cls: Any) -> bool:
 
 
 @functools.lru_cache(maxsize=1024)
+@functools.lru_cache(maxsize=1024)
+def is_built_from_fields(cls: Any) -> bool:
+    """A dataclass's constructor may take other arguments, such as an `InitVar`."""
+    if not dataclasses.is_dataclass(cls):
+        return True
+    names = [field.name for field in dataclasses.fields(cls) if field.init]
+    try:
+        inspect.signature(cls, annotation_format=Format.STRING).bind(**dict.fromkeys(names))
+    except TypeError:
+        return False
+    return True
+
+
 def is_secret(cls: Any) -> bool:
     return hasattr(cls, "get_secret_value")
 
