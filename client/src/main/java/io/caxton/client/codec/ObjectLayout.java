@@ -114,6 +114,11 @@ record ObjectLayout(Constructor<?> constructor, Map<String, Field> fields, Optio
         constructor, byName, tagged ? Optional.of(nameOf(type)) : Optional.empty());
   }
 
+  static boolean isStored(Field field) {
+    return !field.isSynthetic()
+        && (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0;
+  }
+
   private static List<Field> fieldsOf(Class<?> type) throws NoSuchFieldException {
     List<Field> fields = new ArrayList<>();
     if (type.isRecord()) {
@@ -125,10 +130,7 @@ record ObjectLayout(Constructor<?> constructor, Map<String, Field> fields, Optio
     for (Class<?> owner = type; owner != null; owner = owner.getSuperclass()) {
       fields.addAll(List.of(owner.getDeclaredFields()));
     }
-    fields.removeIf(
-        field ->
-            field.isSynthetic()
-                || (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) != 0);
+    fields.removeIf(field -> !isStored(field));
     // The JVM lists fields in no specified order.
     fields.sort(Comparator.comparing(Field::getName));
     return fields;

@@ -72,9 +72,7 @@ final class ResolvedType {
 
   private void addSubtypes(Class<?> type, Map<String, ResolvedType> found) {
     if (type.isEnum() || !Modifier.isAbstract(type.getModifiers())) {
-      Type resolved =
-          type.getTypeParameters().length == 0 ? type : token.getSubtype(type).getType();
-      ResolvedType other = found.put(ObjectLayout.nameOf(type), of(resolved));
+      ResolvedType other = found.put(ObjectLayout.nameOf(type), of(resolveSubtype(type)));
       if (other != null && other.raw != type) {
         throw new IllegalArgumentException(
             "%s and %s have the same JSON name. Rename one with @JsonName"
@@ -85,6 +83,15 @@ final class ResolvedType {
       for (Class<?> subtype : type.getPermittedSubclasses()) {
         addSubtypes(subtype, found);
       }
+    }
+  }
+
+  private Type resolveSubtype(Class<?> type) {
+    try {
+      return type.getTypeParameters().length == 0 ? type : token.getSubtype(type).getType();
+    } catch (IllegalArgumentException otherArguments) {
+      // No value of this type is such a subtype, but its siblings must stay readable.
+      return type;
     }
   }
 

@@ -1,6 +1,9 @@
 package io.caxton.client.codec;
 
 import com.google.gson.JsonElement;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
@@ -9,6 +12,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -48,9 +52,11 @@ final class RoundTripCheck {
     } else if (value instanceof Map<?, ?> one && read instanceof Map<?, ?> other) {
       compareOrder(one, other, path);
       compareMaps(one, other, path);
+      compareAddedFields(one, other, path);
     } else if (value instanceof Collection<?> one && read instanceof Collection<?> other) {
       compareOrder(one, other, path);
       compareItems(one, other, path);
+      compareAddedFields(one, other, path);
     } else if (value instanceof Object[] one && read instanceof Object[] other) {
       compareItems(Arrays.asList(one), Arrays.asList(other), path);
     } else if (value instanceof Enum<?> one && read instanceof Enum<?> other) {
@@ -99,6 +105,42 @@ final class RoundTripCheck {
                     JsonEncoder.read(field, value),
                     JsonEncoder.read(field, read),
                     path + "." + name));
+  }
+
+  /** A subclass of a class such as ArrayList is stored without its own fields. */
+  private static void compareAddedFields(Object value, Object read, String path) {
+    Class<?> type = value.getClass();
+    if (type != read.getClass()) {
+      return;
+    }
+    List<Field> added = new ArrayList<>();
+    for (; !type.getName().startsWith("java."); type = type.getSuperclass()) {
+      added.addAll(List.of(type.getDeclaredFields()));
+    }
+    if (type == Object.class || Modifier.isAbstract(type.getModifiers())) {
+      return; // These fields hold the elements.
+    }
+    for (Field field : added) {
+      if (ObjectLayout.isStored(field) && field.trySetAccessible()) {
+        Object ours = JsonEncoder.read(field, value);
+        Object theirs = JsonEncoder.read(field, read);
+        if (!Objects.equals(ours, theirs) && (ours == null || theirs == null || hasEquals(ours))) {
+          throw changed(
+              path + "." + field.getName(),
+              String.valueOf(ours),
+              String.valueOf(theirs),
+              "Store a record that contains the collection, or make the field transient");
+        }
+      }
+    }
+  }
+
+  private static boolean hasEquals(Object value) {
+    try {
+      return value.getClass().getMethod("equals", Object.class).getDeclaringClass() != Object.class;
+    } catch (NoSuchMethodException e) {
+      throw new IllegalStateException(e);
+    }
   }
 
   private void compareMaps(Map<?, ?> value, Map<?, ?> read, String path) {

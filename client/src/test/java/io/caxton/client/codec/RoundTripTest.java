@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.time.YearMonth;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -153,6 +154,36 @@ class RoundTripTest {
     Auction read = (Auction) stored(auction, Auction.class);
     read.bids.add(70);
     assertThat(read.bids.peek()).isEqualTo(70);
+  }
+
+  @SuppressWarnings("serial")
+  public static final class Page extends ArrayList<String> {
+    final Object lock = new Object();
+    String next;
+  }
+
+  @Test
+  void shouldRejectACollectionThatWouldLoseItsOwnField() {
+    Page page = new Page();
+    page.add("item");
+    assertThat(stored(page, Page.class)).isEqualTo(page);
+    page.next = "cursor";
+    assertThatThrownBy(() -> stored(page, Page.class))
+        .hasMessageStartingWith("$.next: cursor would be read back as null");
+  }
+
+  sealed interface Result<T> {}
+
+  record One<T>(T value) implements Result<T> {}
+
+  record Many<E>(List<E> values) implements Result<List<E>> {}
+
+  @Test
+  void shouldReadASubtypeWhoseSiblingNeedsOtherTypeArguments() {
+    One<BigDecimal> one = new One<>(new BigDecimal("19.90"));
+    assertThat(stored(one, new TypeRef<Result<BigDecimal>>() {}.type())).isEqualTo(one);
+    Many<BigDecimal> many = new Many<>(List.of(BigDecimal.TEN));
+    assertThat(stored(many, new TypeRef<Result<List<BigDecimal>>>() {}.type())).isEqualTo(many);
   }
 
   @Test
