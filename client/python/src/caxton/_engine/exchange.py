@@ -34,6 +34,8 @@ class Exchange:
         self.in_flight = False
         # The cluster may not know what the handler waits for.
         self.stale = False
+        # The cluster could give a signal to a wait that the handler has left.
+        self.withdrawn = False
         # The outcomes that the cluster itself has recorded are known up to this number.
         self.through = 0
         # Set when everything that was queued so far has been written.
@@ -50,6 +52,7 @@ class Exchange:
         self._unwritten: Counter[str] = Counter()
         self._lazy: dict[str, int] = {}
         self._eager: dict[str, int] = {}
+        self._listed: set[str] = set()
 
     def queue(self, item: Message) -> None:
         self.written = Promise()
@@ -76,7 +79,10 @@ class Exchange:
         waiters[key] = waiters.get(key, 0) + change
         if not waiters[key]:
             del waiters[key]
-        self.stale |= self.is_queued(key) or not self._history.settled(key)
+        is_open = self.is_queued(key) or not self._history.settled(key)
+        self.stale |= is_open
+        if is_open and key not in waiters and kind != pb.ENTRY_KIND_SLEEP:
+            self.withdrawn |= key in self._listed
 
     def is_waiting(self) -> bool:
         return bool(self._lazy or self._eager or self.blocked)
@@ -107,6 +113,7 @@ class Exchange:
         wait = item.awaits
         wait.seen, wait.blocked = self._history.seen, self.blocked > 0
         self.stale = not listed and self.is_waiting()
+        self.withdrawn, self._listed = False, set()
         if not listed:
             return
 
@@ -116,7 +123,8 @@ class Exchange:
 
         limit = None if self._journal.older_cluster else _EAGER_LISTED_MAX
         eager = list(itertools.islice(filter(is_open, self._eager), limit))
-        wait.keys.extend([*self._earliest(list(filter(is_open, self._lazy))), *eager])
+        self._listed.update(lazy := self._earliest(list(filter(is_open, self._lazy))))
+        wait.keys.extend([*lazy, *eager])
         wait.more = len(eager) == _EAGER_LISTED_MAX
         if suspend and (wait.keys or wait.blocked or suspend.wake_millis):
             wait.suspend.CopyFrom(suspend)

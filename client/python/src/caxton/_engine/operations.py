@@ -192,6 +192,10 @@ async def _observe(live: Invocation, operation: Operation, meanwhile: Work | Non
             if remote:
                 exchange.watch(operation.key, operation.kind, -1)
                 scope.note_wait()
+                if operation.scope.closed and operation.kind == pb.ENTRY_KIND_SIGNAL:
+                    operation.abandoned |= not live.history.settled(operation.key)
+                if exchange.withdrawn:
+                    live.scheduler.advance()
     if not (operation.delivered or waiter.is_early):
         if scope.returned or operation.replaced:
             raise HandlerExit("the handler or step has returned" if scope.returned else _REPLACED)

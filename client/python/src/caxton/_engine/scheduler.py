@@ -233,9 +233,20 @@ class Scheduler:
             for waiter in operation.waiters:
                 waiter.wake()
             scope.overlapped = bool(scope.waiters)
+        if scope.closed:
+            self._return_signals(scope)
         self._unsettled.discard(scope)
         gridlock.leave(queue.number)
         return Stall.IDLE
+
+    def _return_signals(self, scope: Scope) -> None:
+        """A step or effect that has ended delivers nothing, even to its cancelled waits."""
+        for each in scope.queue.open:
+            has_signal = each.kind == pb.ENTRY_KIND_SIGNAL and each.abandoned and each.number
+            # A later try may have begun the same wait.
+            if has_signal and self.operations.get(each.key) is each:
+                del self.operations[each.key]
+                self.exchange.queue(pb.RunItem(key=each.key, unread=True))
 
     def _wait_for_branch(self, scope: Scope) -> None:
         self._wake_in(min(POLL_SECONDS, scope.queue.deadline - time.monotonic()))
@@ -257,15 +268,16 @@ class Scheduler:
             if Stall.GAP not in stalls:
                 return  # What the handler starts meanwhile may follow from another order.
         has_items, waiting = exchange.has_items(), exchange.is_waiting()
-        gap = Stall.GAP in stalls and not self.writes
+        withdraws = exchange.withdrawn and not (failed or self.root.returned)
+        asks = withdraws or (Stall.GAP in stalls and not self.writes)
         if self._parked:
-            if self.holds or has_items or gap or failed or (exchange.stale and not stalls):
+            if self.holds or has_items or asks or failed or (exchange.stale and not stalls):
                 self._host.wanted()
             return
         if failed and not has_items and not self.holds and not stalls:
             if not self.root.framework and all(each.is_idle(True) for each in self.root.running):
                 return self.close()
-        elif not (has_items or gap or waiting or self.pauses or exchange.stall):
+        elif not (has_items or asks or waiting or self.pauses or exchange.stall):
             return
         if exchange.stall:
             self._wake_in(exchange.stall[1] - time.monotonic())
@@ -281,7 +293,7 @@ class Scheduler:
             exchange.stale |= time.monotonic() >= self._asked + _UNNOTIFIED_SECONDS
             self._wake_in(_UNNOTIFIED_SECONDS)
         listed = (is_stuck or not stalls) and (waiting or bool(suspend))
-        if has_items or gap or suspend or (listed and exchange.stale):
+        if has_items or asks or suspend or (listed and exchange.stale):
             self._asked = time.monotonic()
             start_io(self._send(exchange.take(listed, suspend, is_stuck), pin))
 

@@ -130,6 +130,41 @@ class CancelledSignalsTest extends WorkflowTestBase {
     assertThat(handle.result(PATIENCE)).isEqualTo("A7");
   }
 
+  @ParameterizedTest
+  @Tag("slow")
+  @ValueSource(strings = {"virtual", "platform", "abandoned"})
+  void shouldLetNoWaitThatAStepHasLeftConsumeASignal(String thread) throws Exception {
+    ExecutorService pool =
+        closing(
+            thread.equals("platform")
+                ? Executors.newCachedThreadPool()
+                : Executors.newVirtualThreadPerTaskExecutor());
+    RunHandle<String> handle =
+        start(
+            (run, input) -> {
+              run.step(
+                  "poll",
+                  String.class,
+                  () -> {
+                    Future<String> wait = pool.submit(() -> run.signal("first", "x", String.class));
+                    assertThatThrownBy(() -> wait.get(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS))
+                        .isInstanceOf(TimeoutException.class);
+                    return "cancelled: " + (!thread.equals("abandoned") && wait.cancel(true));
+                  });
+              run.step(
+                  "work",
+                  String.class,
+                  () -> {
+                    pause(TIMEOUT_MILLIS);
+                    FLOW.handle(client, run.id()).signal("x", "hello");
+                    return "sent";
+                  });
+              replayOnce(run);
+              return run.signal("second", "x", String.class, Duration.ofSeconds(5)).orElse("lost");
+            });
+    assertThat(handle.result(PATIENCE)).isEqualTo("hello");
+  }
+
   /** Sends one signal after so many timeouts, and another while the run waits for an approval. */
   private RunHandle<String> collect(int timeouts, long[] pauses, IntPredicate isSlow)
       throws Exception {

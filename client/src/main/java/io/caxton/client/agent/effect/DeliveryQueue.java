@@ -215,6 +215,14 @@ final class DeliveryQueue {
         && !expected.mayBeNested(missing);
   }
 
+  /** The cancelled waits that have an outcome, which may be a signal to give back. */
+  List<Operation> abandonedSignals() {
+    return open.stream()
+        .filter(
+            each -> each.kind == EntryKind.ENTRY_KIND_SIGNAL && each.abandoned && each.number != 0)
+        .toList();
+  }
+
   boolean isEmpty() {
     return heap.isEmpty() && held.isEmpty();
   }

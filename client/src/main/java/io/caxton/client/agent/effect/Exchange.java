@@ -45,6 +45,9 @@ final class Exchange {
   /** The cluster may not know what the handler waits for. */
   boolean stale;
 
+  /** The cluster could give a signal to a wait that the handler has left. */
+  boolean withdrawn;
+
   /** The outcomes that the cluster itself has recorded are known up to this number. */
   int through;
 
@@ -65,6 +68,8 @@ final class Exchange {
   private final Multiset<String> unwritten = HashMultiset.create();
   private final Multiset<String> lazy = LinkedHashMultiset.create();
   private final Multiset<String> eager = LinkedHashMultiset.create();
+
+  private Set<String> lastListed = Set.of();
 
   /** After a rejection, a single item is sent to learn its exception. */
   private boolean singly;
@@ -100,13 +105,19 @@ final class Exchange {
     if (operation.isLocal()) {
       return;
     }
-    Multiset<String> waiters =
+    boolean isEager =
         operation.kind == EntryKind.ENTRY_KIND_CHILD
-                || operation.kind == EntryKind.ENTRY_KIND_QUESTION
-            ? eager
-            : lazy;
+            || operation.kind == EntryKind.ENTRY_KIND_QUESTION;
+    Multiset<String> waiters = isEager ? eager : lazy;
     waiters.setCount(operation.key, waiters.count(operation.key) + change);
-    stale |= isQueued(operation.key) || isOpen(operation.key);
+    if (isQueued(operation.key) || isOpen(operation.key)) {
+      stale = true;
+      withdrawn |=
+          !isEager
+              && operation.kind != EntryKind.ENTRY_KIND_SLEEP
+              && !lazy.contains(operation.key)
+              && lastListed.contains(operation.key);
+    }
   }
 
   private boolean isOpen(String key) {
@@ -170,6 +181,8 @@ final class Exchange {
     RunItem.Builder item = items.isEmpty() ? RunItem.newBuilder() : items.getFirst().toBuilder();
     AwaitOutcomes.Builder awaits = listed ? awaits(item.getKey()) : unlisted();
     stale = !listed && isWaiting();
+    withdrawn = false;
+    lastListed = Set.copyOf(awaits.getKeysList());
     if (suspend.isPresent() && canWake(awaits, suspend.get())) {
       awaits.setSuspend(suspend.get());
       live.journal.held = new CompletableFuture<>();

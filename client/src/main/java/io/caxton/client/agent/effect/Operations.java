@@ -163,6 +163,11 @@ record Operations(Invocation live) {
               if (!operation.isLocal()) {
                 scope.noteWait();
               }
+              // The thread of a cancelled wait may not see its interrupt before the step ends.
+              operation.abandoned |=
+                  operation.scope.closed
+                      && operation.kind == EntryKind.ENTRY_KIND_SIGNAL
+                      && live.history.settled(operation.key).isEmpty();
             });
     exchange.watch(operation, 1);
     if (!operation.isLocal()) {
@@ -180,6 +185,7 @@ record Operations(Invocation live) {
           synchronized (live.lock) {
             if (cancels(scope, operation)) {
               waiter.wake();
+              live.scheduler.advance();
             }
           }
         });

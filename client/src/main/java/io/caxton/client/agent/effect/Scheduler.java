@@ -82,8 +82,10 @@ public final class Scheduler {
       fail(unreadable);
       return;
     }
-    if (operation.kind == EntryKind.ENTRY_KIND_QUESTION && exchange.isQueued(operation.key)) {
-      return; // It may be about to be asked again with other terms.
+    if ((operation.kind == EntryKind.ENTRY_KIND_QUESTION
+            || operation.kind == EntryKind.ENTRY_KIND_SIGNAL)
+        && exchange.isQueued(operation.key)) {
+      return; // It may be about to be asked again with other terms, or to be unread.
     }
     operation.scope.queue().settle(operation, live.history.number(entry));
     unsettled.add(operation.scope);
@@ -320,6 +322,12 @@ public final class Scheduler {
         return status;
       }
     }
+    if (scope.closed && scope.hasOperations()) {
+      // A later try may have begun the same wait.
+      scope.queue().abandonedSignals().stream()
+          .filter(each -> each.equals(operations.get(each.key)))
+          .forEach(this::deliver);
+    }
     return Status.IDLE;
   }
 
@@ -351,7 +359,8 @@ public final class Scheduler {
 
   private void communicate(boolean stalled, boolean gap) {
     boolean failed = ended.isDone();
-    boolean due = exchange.hasItems() || gap;
+    boolean due =
+        exchange.hasItems() || gap || (exchange.withdrawn && !failed && !live.root.returned);
     boolean waiting = exchange.isWaiting();
     if (parked) {
       if (holds > 0 || due || failed || (exchange.stale && !stalled)) {

@@ -100,7 +100,9 @@ final class Suspension {
         Invocation.LOG.log(
             System.Logger.Level.WARNING,
             "run "
-                + live.history.runId
+                + (live.history.runId.isEmpty()
+                    ? live.journal.subject.getTaskId()
+                    : live.history.runId)
                 + " waits inside a step or tool, and keeps its platform thread so that this code"
                 + " does not run twice. Such runs can use up a pool of fixed size; use"
                 + " Executors.newVirtualThreadPerTaskExecutor() instead");
