@@ -100,6 +100,7 @@ public final class RefundDesk {
                 .requiringFinishReason()
                 .saying())
         .tools(RecordedTools.list(run.untyped(), EffectPolicy.REPEAT, new Tools(run, bank)))
+        .toolArgumentsErrorHandler(ToolArgumentsErrorHandler.sendExceptionMessageToLlm())
         .toolExecutionErrorHandler(ToolExecutionErrorHandler.failInvocationUnlessVisibleToLlm())
         .executeToolsConcurrently()
         .build()
