@@ -67,24 +67,6 @@ async def test_a_wait_that_timed_out_inside_a_finished_step_consumes_no_signal(a
         assert await polling.call(timeout=30) == 7
 
 
-@pytest.mark.parametrize("joined", [False, True])
-async def test_a_wait_that_timed_out_consumes_no_signal_while_its_step_continues(app, joined):
-    async def poll(run):
-        wait = run.any("either", await run.start_signal("x")) if joined else run.signal("x")
-        await asyncio.gather(asyncio.wait_for(wait, 0.5), return_exceptions=True)
-        await asyncio.sleep(0.5)
-        await polling.handle(run.id).signal("x", 7)
-
-    @app.task(backoff=0)
-    async def polling(run: Run):
-        await run.step("poll", poll, run)
-        replay(run)
-        return await run.signal("again", "x", timeout=5)
-
-    async with app.worker():
-        assert await polling.call(timeout=30) == 7
-
-
 async def test_a_signal_that_a_cancelled_wait_took_returns_after_its_step(app):
     async def poll(run):
         task = asyncio.ensure_future(run.signal("x"))

@@ -1,11 +1,13 @@
 """Joins of several operations, and the values that arrive from outside a run."""
 
+import asyncio
 import hashlib
 from collections.abc import Sequence
 from typing import Any
 
 from caxton import _codec
 from caxton._engine import steps
+from caxton._engine.history import is_settled
 from caxton._engine.invocation import Invocation
 from caxton._engine.operations import observe, start_local, start_remote
 from caxton._engine.scheduler import LOCAL_KINDS
@@ -21,7 +23,7 @@ async def race(live: Invocation, operation: Operation, members: Sequence[Operati
 
     def enter() -> None:
         keys = [member.key for member in members if has_entry(member)]
-        if keys and not live.history.settled(operation.key):
+        if keys and not _is_recorded(live, operation, keys):
             start_remote(live, operation, pb.RunItem(join=pb.JoinEntries(keys=keys)))
 
     def finished() -> None:
@@ -42,10 +44,21 @@ async def race(live: Invocation, operation: Operation, members: Sequence[Operati
             enter()
     try:
         await observe(live, operation)
+    except asyncio.CancelledError:
+        running.clear()
+        raise
     finally:
         for member in contestants:
             member.contests -= 1
     return str(live.history.entries[operation.key].winner)
+
+
+def _is_recorded(live: Invocation, join: Operation, keys: list[str]) -> bool:
+    """Sent again, a join would take a signal even if the replay is about to cancel it."""
+    entry = live.history.entries.get(join.key)
+    if entry is None or is_settled(entry):
+        return entry is not None
+    return entry.members == keys and not live.scheduler.exchange.is_queued(join.key)
 
 
 def _succeeded(live: Invocation, member: Operation) -> bool:
@@ -54,8 +67,9 @@ def _succeeded(live: Invocation, member: Operation) -> bool:
 
 
 async def join(live: Invocation, operation: Operation, members: Sequence[Operation]) -> None:
-    item = pb.RunItem(join=pb.JoinEntries(keys=[member.key for member in members], all=True))
-    start_remote(live, operation, None if live.history.settled(operation.key) else item)
+    keys = [member.key for member in members]
+    item = pb.RunItem(join=pb.JoinEntries(keys=keys, all=True))
+    start_remote(live, operation, None if _is_recorded(live, operation, keys) else item)
     await observe(live, operation)
 
 
