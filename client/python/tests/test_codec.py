@@ -210,6 +210,65 @@ def test_a_signal_keeps_a_subclass_with_its_own_constructor():
     assert decode(encode(Free(), sent=True, named=True), Price, sent=True) == Free()
 
 
+@dataclass
+class Yes:
+    by: str
+
+
+@dataclass
+class No:
+    by: str
+    reason: str = ""
+
+
+@dataclass
+class Later:
+    by: str
+    at: datetime | None = None
+
+
+@dataclass
+class Hook:
+    type: str
+
+
+def received(signal, hint):
+    data = signal if type(signal) is bytes else encode(signal, sent=True, named=True)
+    return decode(data, hint, sent=True)
+
+
+@pytest.mark.parametrize(
+    "signal",
+    [
+        Later("a"),
+        Later("a", datetime(2030, 1, 2, tzinfo=ZoneInfo("Europe/Berlin"))),
+        {"type": "Later", "by": "a"},
+        encode(Later("a"), sent=True, named=True).replace(b"Later", b"LaterStill"),
+    ],
+)
+def test_a_signal_that_names_no_member_of_its_union_is_rejected(signal):
+    with pytest.raises(PayloadError, match=r"class 'Later\w*', which is not one of \[Yes, No]"):
+        received(signal, Yes | No)
+
+
+@pytest.mark.parametrize("hint", [Yes | No, No | Yes, Yes | No | str | Literal[1] | list[int]])
+def test_an_unknown_field_does_not_change_the_member_of_a_union(hint):
+    assert received({"by": "a", "reason": "b", "event": 1}, hint) == No("a", "b")
+
+
+def test_a_signal_finds_its_member_under_another_name():
+    class Fraud(No):
+        pass
+
+    unimported = encode(Fraud("a"), sent=True, named=True).replace(b"Fraud", b"Theft")
+    assert received(unimported, Yes | No) == No("a")
+    assert received({"type": "no", "by": "a"}, Yes | No) == No("a")
+    assert received({"type": "Dispute", "by": "a", "reason": "b"}, Yes | No) == No("a", "b")
+    assert received(Hook("Yes"), Hook | Yes) == Hook("Yes")
+    foreign = encode(No("a", "b"), sent=True, named=True).replace(b'"No"', b'"Nay"')
+    assert received(foreign.replace(b"test_codec", b"sender"), Yes | No) == No("a", "b")
+
+
 def test_a_signal_keeps_its_subclass_in_a_union_of_models():
     class Approve(BaseModel):
         by: str

@@ -411,6 +411,14 @@ async def test_values_pass_through_a_run(caxton_server):
             await review.submit(Patch(name="other"), id="same")
 
 
+async def test_a_signal_repeats_one_that_an_sdk_without_notes_has_sent(app):
+    handle = await app.remote("unserved").submit(None)
+    assert await handle.signal("decision", {"by": "ann"}, id="same")
+    assert not await handle.signal("decision", Approve("ann"), id="same")
+    with pytest.raises(AlreadyExists):
+        await handle.signal("decision", Approve("bob"), id="same")
+
+
 def test_an_excluded_field_of_plain_data_keeps_its_value():
     class Order(BaseModel):
         discount: int = Field(0, exclude=True)

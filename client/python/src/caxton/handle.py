@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
+from caxton import _codec
 from caxton._engine.keys import kind_name
 from caxton._engine.pauses import within_quota
 from caxton._envelopes import check_plain
@@ -18,7 +19,14 @@ from caxton._protocol import Message, enum_name, pb
 from caxton._runtime import blocking, blocking_iter, sleep, start_io
 from caxton._time import Duration, from_wall, millis, seconds
 from caxton.caps import CapUsage, _check_limit
-from caxton.errors import CaxtonError, NotFound, RunCancelled, RunFailed, TaskFinished
+from caxton.errors import (
+    AlreadyExists,
+    CaxtonError,
+    NotFound,
+    RunCancelled,
+    RunFailed,
+    TaskFinished,
+)
 from caxton.run.output import Output, OutputReader
 from caxton.run.questions import Question
 from caxton.runs import ChangedRuns, RepairedEntry
@@ -86,12 +94,19 @@ class Handle(Generic[Out]):
         """Buffers a signal until the run waits for it. Returns false if `id` is a duplicate."""
         type = None if payload is None else Any
         data = await self._client._pack(payload, type, f"signal '{name}'", named=True)
-        result = await self._send(
-            "SignalTasks",
-            "signals",
-            lambda task: pb.Signal(task_id=task, name=name, payload=data, id=id),
-        )
-        return not result.duplicate
+
+        def item(task: str) -> Message:
+            return pb.Signal(task_id=task, name=name, payload=data, id=id)
+
+        try:
+            return not (await self._send("SignalTasks", "signals", item)).duplicate
+        except AlreadyExists:
+            # An SDK without marks and notes may have sent the same value.
+            bare = await self._client._references.slim(_codec.encode_bare(payload, type), name)
+            if bare == data:
+                raise
+        data = bare
+        return not (await self._send("SignalTasks", "signals", item)).duplicate
 
     async def cancel(self) -> bool:
         """Cancels the run and its children. Returns false if it had already ended."""

@@ -1,7 +1,6 @@
 """Checks parsed JSON against a type and builds the value."""
 
 import contextlib
-import copy
 from collections import abc, defaultdict, deque
 from decimal import Decimal
 from enum import Enum, Flag
@@ -35,6 +34,7 @@ from caxton._codec.types import (
     pydantic_adapter,
     split,
 )
+from caxton._codec.unions import by_known_fields, name_note, named_member
 
 COLLECTIONS: dict[Any, Any] = {
     **{cls: cls for cls in (list, tuple, set, frozenset, deque)},
@@ -142,7 +142,10 @@ def _restore(value: Marked, hint: Any, checks: Checks) -> Any:
     record = notes.restore(value.note, value, hint)
     cls = class_of(record)
     if not any(is_record(kind) and issubclass(cls, origin(kind)) for kind, _ in alternatives(hint)):
-        return convert(dict(value), hint, checks)
+        if not checks.unambiguous:
+            return convert(dict(value), hint, checks)
+        (foreign := Marked(value)).note = name_note(cls)
+        return convert(foreign, hint, checks)
     if checks.validate and not is_response(cls):
         own: Any = type(record)
         if adapter := pydantic_adapter(own):
@@ -161,20 +164,9 @@ def _restore(value: Marked, hint: Any, checks: Checks) -> Any:
 def _union(value: Any, members: tuple[Any, ...], checks: Checks) -> Any:
     exact = dict if isinstance(value, dict) else float if type(value) is Decimal else type(value)
     candidates = [member for member in members if member is not NONE]
-    if exact is dict and len(candidates) > 1:
-        records = [(m, origin(cls)) for m in candidates if is_record(cls := split(m)[0])]
-        for member, cls in reversed(records):
-            tagged = len(records) > 1 and "type" not in field_types(cls)
-            if tagged and value.get("type") == cls.__name__:
-                rest = copy.copy(value)
-                del rest["type"]
-                return convert(rest, member, checks)
-            if type(value) is Marked and value.note.get("name") == cls.__name__:
-                return convert(value, member, checks)
-        if type(value) is Marked and (name := value.note.get("name")):
-            for member, _ in records:
-                if sent := find_subclass(*split(member), name):
-                    return convert(value, sent, checks)
+    is_choice = exact is dict and len(candidates) > 1
+    if is_choice and (named := named_member(value, candidates, checks.unambiguous)):
+        return convert(*named, checks)
     if exact in members:
         return convert(value, exact, checks)
     if len(candidates) == 1:
@@ -187,8 +179,12 @@ def _union(value: Any, members: tuple[Any, ...], checks: Checks) -> Any:
             _reject_ambiguous(list(_fitting(value, alike, checks)) or [chosen])
         return chosen
     # A member that knows every field is a better match than one that ignores some.
-    for strict in (True,) if checks.strict else (True, False):
-        fitting = _fitting(value, candidates, checks._replace(strict=strict))
+    rounds = [(True, candidates)]
+    if not checks.strict:
+        groups = by_known_fields(value, candidates) if checks.unambiguous else [candidates]
+        rounds += [(False, group) for group in groups]
+    for strict, group in rounds:
+        fitting = _fitting(value, group, checks._replace(strict=strict))
         for first in fitting:
             if checks.unambiguous and is_record(class_of(first)):
                 _reject_ambiguous([first, *fitting])

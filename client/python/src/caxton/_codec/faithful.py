@@ -11,6 +11,7 @@ from caxton._codec.encoder import Style, write
 from caxton._codec.records import is_record, origin
 from caxton._codec.syntax import Marked, parse, unparse
 from caxton._codec.types import Mismatch, alternatives, is_instance, pydantic_adapter
+from caxton._codec.unions import name_note
 
 
 def write_faithfully(value: Any, hint: Any, sort: bool, sent: bool, named: bool) -> str:
@@ -53,7 +54,7 @@ class _Annotator:
             note = notes.describe(record, parse(text), hint)
             compare(record, notes.restore(note, parse(text), hint), [hint])
         elif self.named and not declared:
-            note = {"name": origin(hint).__name__}
+            note = name_note(hint)
         else:
             return text
         tree = parse(text, editable=True)

@@ -41,7 +41,7 @@ def is_response(cls: Any) -> bool:
 @functools.lru_cache(maxsize=1024)
 def is_built_from_fields(cls: Any) -> bool:
     """A dataclass's constructor may take other arguments, such as an `InitVar`."""
-    if not dataclasses.is_dataclass(cls):
+    if not hasattr(cls, "__dataclass_fields__"):
         return True
     names = [field.name for field in dataclasses.fields(cls) if field.init]
     try:
