@@ -15,7 +15,7 @@ def generate(rng):
     calls = rng.choices(["step", "effect"], k=rng.randint(0, 2))
     return {
         "calls": calls,
-        "wait": rng.choice(["signal", "any", "all"]),
+        "wait": rng.choice(["signal", "any", "all", "any with a step"]),
         "timeout": rng.choice(["wait_for", "timeout", "cancel"]),
         # The signal arrives when the code has left all but this many calls.
         "depth": rng.randint(0, len(calls)),
@@ -23,11 +23,12 @@ def generate(rng):
     }
 
 
-async def give_up(run, case):
+async def give_up(run, case, steps):
     if case["wait"] == "signal":
         wait = run.signal("x")
     else:
-        wait = getattr(run, case["wait"])("join", await run.start_signal("x"))
+        join = run.all if case["wait"] == "all" else run.any
+        wait = join("join", await run.start_signal("x"), *steps)
     with pytest.raises((TimeoutError, asyncio.CancelledError)):
         await limit(wait, case["timeout"])
     if case["wait"] != "signal":
@@ -56,14 +57,20 @@ async def test_a_wait_that_was_given_up_leaves_its_signal(app, seed):
     rng = random.Random(seed)
 
     async def enter(run, case, depth):
+        sent, steps = asyncio.Event(), []
         if depth == len(case["calls"]):
-            await give_up(run, case)
+            if case["wait"] == "any with a step":
+                steps.append(await run.start_step("slow", sent.wait))
+            await give_up(run, case, steps)
         elif case["calls"][depth] == "step":
             await run.step("call", enter, run, case, depth + 1)
         else:
             await run.effect("call", lambda _: enter(run, case, depth + 1))
         if depth == case["depth"]:
             await run.step("send", waiting.handle(run.id).signal, "x", 7)
+        sent.set()
+        for step in steps:
+            await step.result()
 
     @app.task(backoff=0)
     async def waiting(run: Run, case: dict):

@@ -38,7 +38,6 @@ def is_response(cls: Any) -> bool:
 
 
 @functools.lru_cache(maxsize=1024)
-@functools.lru_cache(maxsize=1024)
 def is_built_from_fields(cls: Any) -> bool:
     """A dataclass's constructor may take other arguments, such as an `InitVar`."""
     if not hasattr(cls, "__dataclass_fields__"):
@@ -51,6 +50,7 @@ def is_built_from_fields(cls: Any) -> bool:
     return True
 
 
+@functools.lru_cache(maxsize=1024)
 def is_secret(cls: Any) -> bool:
     return hasattr(cls, "get_secret_value")
 

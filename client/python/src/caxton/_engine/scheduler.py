@@ -230,10 +230,12 @@ class Scheduler:
                 del self.operations[operation.key]
             if operation.abandoned and operation.kind == pb.ENTRY_KIND_SIGNAL:
                 self.exchange.queue(pb.RunItem(key=operation.key, unread=True))
+            for callback in operation.on_delivery:
+                callback()
             for waiter in operation.waiters:
                 waiter.wake()
             scope.overlapped = bool(scope.waiters)
-        if scope.closed:
+        if scope.closed and not self._journal.older_cluster:
             self._return_signals(scope)
         self._unsettled.discard(scope)
         gridlock.leave(queue.number)

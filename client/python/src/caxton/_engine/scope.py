@@ -171,6 +171,7 @@ class Operation(Ticket):
     waiting_for: Promise[Any] | None = None
     # The write of the last wait or child that was started before it.
     after: Promise[None] | None = None
+    on_delivery: tuple[Callable[[], None], ...] = ()
     # A step that entered a race. The run can end or suspend without its result.
     racing = False
     rounds = 1

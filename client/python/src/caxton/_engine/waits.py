@@ -19,6 +19,8 @@ async def race(live: Invocation, operation: Operation, members: Sequence[Operati
     """The cluster decides among its own entries and the local ones that have finished."""
 
     def has_entry(member: Operation) -> bool:
+        if member.key in late:
+            return member.delivered
         return member.kind not in LOCAL_KINDS or member.ready
 
     def enter() -> None:
@@ -32,11 +34,15 @@ async def race(live: Invocation, operation: Operation, members: Sequence[Operati
             enter()
 
     with live.lock:
+        late = _finished_outside(live, operation, members)
         running = [member for member in members if not has_entry(member)]
         start_remote(live, operation, None)
         for member in list(running):
             member.racing = member.kind == pb.ENTRY_KIND_STEP and not member.waiters
-            member.ended.on_done(finished)
+            if member.key in late:
+                member.on_delivery += (finished,)
+            else:
+                member.ended.on_done(finished)
             member.contests += 1
         contestants = list(running)
         # An outcome that is only being loaded may be the earliest.
@@ -51,6 +57,15 @@ async def race(live: Invocation, operation: Operation, members: Sequence[Operati
         for member in contestants:
             member.contests -= 1
     return str(live.history.entries[operation.key].winner)
+
+
+def _finished_outside(live: Invocation, race: Operation, members: Sequence[Operation]) -> set[str]:
+    """Returns the calls that never entered a recorded race, which a replay may cancel first."""
+    entry = live.history.entries.get(race.key)
+    if entry is None or is_settled(entry):
+        return set()
+    calls = (each for each in members if each.kind in LOCAL_KINDS and _succeeded(live, each))
+    return {each.key for each in calls} - set(entry.members)
 
 
 def _is_recorded(live: Invocation, join: Operation, keys: list[str]) -> bool:

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.caxton.client.durable.Ask;
 import io.caxton.client.durable.DurableRun;
+import io.caxton.client.durable.Pending;
 import io.caxton.client.durable.RunFailed;
 import io.caxton.client.durable.RunHandle;
 import io.caxton.client.durable.Worker;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -163,6 +165,39 @@ class CancelledSignalsTest extends WorkflowTestBase {
               return run.signal("second", "x", String.class, Duration.ofSeconds(5)).orElse("lost");
             });
     assertThat(handle.result(PATIENCE)).isEqualTo("hello");
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldLetNoCancelledRaceConsumeASignalWhenItsStepFinishes() throws Exception {
+    ExecutorService pool = closing(Executors.newVirtualThreadPerTaskExecutor());
+    CompletableFuture<String> sent = new CompletableFuture<>();
+    closing(
+        Worker.builder(client)
+            .handle(
+                FLOW,
+                (run, input) -> {
+                  Pending<String> signal = run.startSignal("first", "x", String.class);
+                  Pending<String> slow = run.startStep("slow", String.class, sent::get);
+                  Future<?> race = pool.submit(() -> run.any("race", signal, slow));
+                  assertThatThrownBy(() -> race.get(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS))
+                      .isInstanceOf(TimeoutException.class);
+                  race.cancel(true);
+                  run.step(
+                      "send",
+                      String.class,
+                      () -> {
+                        pause(TIMEOUT_MILLIS);
+                        FLOW.handle(client, run.id()).signal("x", "hello");
+                        return "sent";
+                      });
+                  sent.complete("late");
+                  slow.get();
+                  return run.signal("second", "x", String.class, Duration.ofSeconds(5))
+                      .orElse("lost");
+                })
+            .start());
+    assertThat(FLOW.submit(client, "input").result(PATIENCE)).isEqualTo("hello");
   }
 
   /** Sends one signal after so many timeouts, and another while the run waits for an approval. */

@@ -155,6 +155,8 @@ record Operations(Invocation live) {
 
   private Waiter block(Scope scope, Operation operation) {
     Exchange exchange = live.scheduler.exchange;
+    // An earlier pass may have acted on a recorded signal.
+    boolean isNew = live.history.settled(operation.key).isEmpty();
     Waiter waiter =
         new Waiter(
             scope,
@@ -167,7 +169,8 @@ record Operations(Invocation live) {
               operation.abandoned |=
                   operation.scope.closed
                       && operation.kind == EntryKind.ENTRY_KIND_SIGNAL
-                      && live.history.settled(operation.key).isEmpty();
+                      && isNew
+                      && !operation.delivered;
             });
     exchange.watch(operation, 1);
     if (!operation.isLocal()) {

@@ -352,6 +352,7 @@ public final class Scheduler {
   void unreadIfAbandoned(Operation operation) {
     if (operation.abandoned
         && operation.delivered
+        && !live.journal.log.isOlder()
         && operation.kind == EntryKind.ENTRY_KIND_SIGNAL) {
       exchange.queue(RunItem.newBuilder().setKey(operation.key).setUnread(true));
     }

@@ -7,6 +7,7 @@ import io.caxton.v1.NewQuestion;
 import io.caxton.v1.RecordedEffect;
 import io.caxton.v1.RunItem;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 
 /** The entries that the cluster settles, and the waits for started operations. */
@@ -162,7 +163,14 @@ public final class Waits {
                   running.stream().map(member -> member.ended).toArray(CompletableFuture<?>[]::new))
               .thenRun(() -> join(race, members));
     }
-    String winner = await(race).getWinner();
+    String winner;
+    try {
+      winner = await(race).getWinner();
+    } catch (CancellationException cancelled) {
+      // Sent again when a step finishes, the race would take a signal that nothing reads.
+      race.abandoned = true;
+      throw cancelled;
+    }
     int index = members.stream().map(Operation::key).toList().indexOf(winner);
     if (index < 0) {
       throw reject(
@@ -190,7 +198,10 @@ public final class Waits {
   /** The cluster decides among its own entries and the local ones that have finished. */
   private void join(Operation join, List<Operation> members) {
     List<String> keys = members.stream().filter(this::hasEntry).map(Operation::key).toList();
-    if (!keys.isEmpty() && !live.isOver(join.scope) && live.history.settled(join.key).isEmpty()) {
+    if (!keys.isEmpty()
+        && !join.abandoned
+        && !live.isOver(join.scope)
+        && live.history.settled(join.key).isEmpty()) {
       queue(
           join,
           RunItem.newBuilder()
