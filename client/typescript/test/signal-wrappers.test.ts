@@ -267,6 +267,28 @@ for (const cachedRuns of [0, 10])
         }
     },
 
+    async "a losing helper that returns data of its signal fails the run"({ call, signal }) {
+      const helpers: [(reply: { text: string }) => unknown, boolean][] = [
+        [({ text }) => text, true],
+        [({ text }) => `The customer said ${text}`, true],
+        [({ text }) => ({ kind: "reply", lines: [text] }), true],
+        [() => "stopped", false],
+        [() => true, false],
+      ];
+      for (const [convert, fails] of helpers) {
+        const result = call(async (run) => {
+          const read = async () => convert(await run.signal<{ text: string }>("x"));
+          await Promise.race([read(), run.sleep("deadline", 20)]);
+          await run.step("remind", () => signal(run, "x", { text: "yes", urgent: true }));
+          await run.sleep("rest", 20);
+          await run.step("send", () => signal(run, "x", 2));
+          return run.signal("again", { name: "x" });
+        });
+        if (fails) await assert.rejects(result, /'x' received signal 'x' after .* lost a race/);
+        else assert.equal(await result, 2);
+      }
+    },
+
     async "a wait that timed out inside a finished step consumes no signal"({ call, signal }) {
       const result = await call(async (run) => {
         await run.step("poll", () => wrappers["p-timeout"]!(() => run.signal("x"), 300, run));

@@ -3,6 +3,7 @@
 import { FinalFailure } from "../errors.js";
 import { pb } from "../protocol/index.js";
 import { now } from "../time.js";
+import { isMadeFrom } from "./payload-parts.js";
 import { current, type Operation, type Rival, type Scope } from "./scope.js";
 import {
   type Executor,
@@ -289,7 +290,7 @@ function isPlainPromise(value: unknown): value is Promise<unknown> {
   return value instanceof Promise && Object.getPrototypeOf(value) === Promise.prototype;
 }
 
-/** A branch may act on a signal itself. Only one that returns the payload has missed it. */
+/** A branch may act on a signal itself. Only one that returns its data has missed it. */
 function trackBranch(scope: Scope, branch: Promise<unknown>, members: Interest[] = []): Interest {
   const interest = track(branch);
   const call = localCalls.get(branch);
@@ -301,9 +302,7 @@ function trackBranch(scope: Scope, branch: Promise<unknown>, members: Interest[]
     const raced = members.filter((each) => each.fulfilled || (cause && each.operation === cause));
     for (const each of raced) each.passedOn ||= !interest.lost;
     if (!interest.lost || !cause?.signal || result === undefined) return;
-    const parts: unknown[] = result && typeof result === "object" ? Object.values(result) : [];
-    const same =
-      cause.value !== undefined && (result === cause.value || parts.includes(cause.value));
+    const same = isMadeFrom(result, cause.value);
     if (raced.some((each) => !each.lost || each.passedOn) || !(same || tags.has(branch))) return;
     for (const each of [interest, ...raced]) each.missed = true;
     waitsFor(scope, cause)[same ? "missed" : "converted"] = [cause, interest, ...raced];
