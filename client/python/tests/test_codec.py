@@ -256,6 +256,48 @@ def test_an_unknown_field_does_not_change_the_member_of_a_union(hint):
     assert received({"by": "a", "reason": "b", "event": 1}, hint) == No("a", "b")
 
 
+@pytest.mark.parametrize("define", [dataclass, pydantic.dataclasses.dataclass])
+@pytest.mark.parametrize(
+    ("signal", "message"),
+    [
+        ({"reason": None}, r"\$\.reason"),
+        ({"type": "Rejected", "reason": 5}, r"\$\.reason"),
+        ({"type": "deny"}, "names the class 'deny'"),
+        ({"decision": "reject"}, r"no field of any of \[Approve, Reject]"),
+    ],
+)
+def test_a_malformed_rejection_is_no_approval(define, signal, message):
+    @define
+    class Approve:
+        note: str = ""
+
+    @define
+    class Reject:
+        reason: str
+
+    assert received({"note": "a", "event": 1}, Approve | Reject) == Approve("a")
+    with pytest.raises(PayloadError, match=message):
+        received(signal, Approve | Reject)
+
+
+def test_a_member_with_more_fields_needs_its_constants_and_required_fields():
+    class Short(BaseModel):
+        kind: Literal["short"]
+        user: str = Field(alias="userId")
+
+    class Long(BaseModel):
+        kind: Literal["long"]
+        user: str = Field(alias="userId")
+        days: int
+
+    class Open(BaseModel, extra="allow"):
+        pass
+
+    assert type(received({"kind": "short", "userId": "a", "days": 1}, Long | Short)) is Short
+    assert type(received({"other": 1}, Long | Open)) is Open
+    assert received({"number": "1", "currency": "EUR"}, ForeignPrice | Card) == Card("1")
+
+
 def test_a_signal_finds_its_member_under_another_name():
     class Fraud(No):
         pass

@@ -34,7 +34,7 @@ from caxton._codec.types import (
     pydantic_adapter,
     split,
 )
-from caxton._codec.unions import by_known_fields, name_note, named_member
+from caxton._codec.unions import likeliest_members, name_note, named_member
 
 COLLECTIONS: dict[Any, Any] = {
     **{cls: cls for cls in (list, tuple, set, frozenset, deque)},
@@ -167,6 +167,8 @@ def _union(value: Any, members: tuple[Any, ...], checks: Checks) -> Any:
     is_choice = exact is dict and len(candidates) > 1
     if is_choice and (named := named_member(value, candidates, checks.unambiguous)):
         return convert(*named, checks)
+    if is_choice and checks.unambiguous and exact not in members:
+        candidates = likeliest_members(value, candidates)
     if exact in members:
         return convert(value, exact, checks)
     if len(candidates) == 1:
@@ -179,12 +181,8 @@ def _union(value: Any, members: tuple[Any, ...], checks: Checks) -> Any:
             _reject_ambiguous(list(_fitting(value, alike, checks)) or [chosen])
         return chosen
     # A member that knows every field is a better match than one that ignores some.
-    rounds = [(True, candidates)]
-    if not checks.strict:
-        groups = by_known_fields(value, candidates) if checks.unambiguous else [candidates]
-        rounds += [(False, group) for group in groups]
-    for strict, group in rounds:
-        fitting = _fitting(value, group, checks._replace(strict=strict))
+    for strict in (True,) if checks.strict else (True, False):
+        fitting = _fitting(value, candidates, checks._replace(strict=strict))
         for first in fitting:
             if checks.unambiguous and is_record(class_of(first)):
                 _reject_ambiguous([first, *fitting])

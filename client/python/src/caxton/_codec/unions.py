@@ -1,16 +1,23 @@
 """Finds the member of a union that an object names, or whose fields it has."""
 
 import copy
-import re
 import sys
-from typing import Any
+from collections import Counter
+from typing import Any, Literal
 
 from caxton._codec.classes import find_subclass
-from caxton._codec.records import field_types, is_record, origin
+from caxton._codec.records import (
+    MISSING,
+    default_of,
+    field_types,
+    is_record,
+    json_name,
+    json_of,
+    origin,
+    pydantic_fields,
+)
 from caxton._codec.syntax import Marked
-from caxton._codec.types import Mismatch, split
-
-_CLASS_NAME = re.compile(r"[A-Z][a-z]\w*")
+from caxton._codec.types import NONE, UNION, Mismatch, split
 
 
 def name_note(cls: Any) -> dict[str, Any]:
@@ -36,18 +43,52 @@ def named_member(value: dict[str, Any], members: list[Any], sent: bool) -> tuple
         rest = copy.copy(value)
         del rest["type"]
         return rest, member
-    if checked and _means_a_class(tag, value, records):
+    if checked and not _has_telling_field(value, records):
         raise _no_member(tag, records)
     return None
 
 
-def by_known_fields(value: Any, members: list[Any]) -> list[list[Any]]:
-    """Groups the members, beginning with those that would ignore the fewest of its fields."""
-    groups: dict[int, list[Any]] = {}
-    for member in members:
-        known = value.keys() & field_types(*split(member)) if isinstance(value, dict) else ()
-        groups.setdefault(len(known), []).append(member)
-    return [groups[count] for count in sorted(groups, reverse=True)]
+def likeliest_members(value: dict[str, Any], members: list[Any]) -> list[Any]:
+    """Drops the records that would ignore more fields than one that the object may be meant for.
+
+    Otherwise a bad or unknown field would turn a rejection into an approval that needs less.
+    """
+    hints = [split(member) for member in members]
+    counts = [_count_fields(value, *hint) if is_record(hint[0]) else None for hint in hints]
+    if value and all(count == 0 for count in counts):
+        known = ", ".join(origin(cls).__name__ for cls, _ in hints)
+        raise Mismatch(f"the object has no field of any of [{known}]")
+    scored = zip(counts, hints, strict=True)
+    most = max((count for count, hint in scored if count and _may_be(value, *hint)), default=0)
+    kept = zip(members, counts, strict=True)
+    return [member for member, count in kept if count is None or count >= most]
+
+
+def _count_fields(value: dict[str, Any], cls: Any, args: tuple[Any, ...]) -> int | None:
+    """Returns None for a model that can take other fields than its own."""
+    config, code = getattr(cls, "model_config", {}), getattr(cls, "__pydantic_decorators__", None)
+    validators = code.model_validators.values() if code else ()
+    if (
+        config.get("extra") == "allow"
+        or any(each.info.mode != "after" for each in validators)
+        or any(hasattr(each.validation_alias, "path") for each in pydantic_fields(cls).values())
+        or getattr(cls, "__pydantic_root_model__", False)
+    ):
+        return None
+    return sum(json_of(cls, name, value) is not MISSING for name in field_types(cls, args))
+
+
+def _may_be(value: dict[str, Any], cls: Any, args: tuple[Any, ...]) -> bool:
+    """Whether the object has the record's required fields and its constants."""
+    for name, hint in field_types(cls, args).items():
+        part, (kind, options) = json_of(cls, name, value), split(hint)
+        if part is MISSING:
+            is_optional = kind is UNION and NONE in options and not pydantic_fields(cls)
+            if not is_optional and all(each is MISSING for each in default_of(cls, name)):
+                return False
+        elif kind is Literal and part not in [getattr(each, "value", each) for each in options]:
+            return False
+    return True
 
 
 def _called(name: str, records: dict[Any, Any], subclasses: bool = True) -> Any:
@@ -71,10 +112,10 @@ def _noted(note: dict[str, Any], records: dict[Any, Any]) -> Any:
     return None
 
 
-def _means_a_class(tag: str, value: dict[str, Any], records: dict[Any, Any]) -> bool:
-    """A webhook may have a `type` of its own, and a field that identifies the member."""
-    owners = (sum(name in field_types(cls) for cls in records) for name in value)
-    return bool(_CLASS_NAME.fullmatch(tag)) and 1 not in owners
+def _has_telling_field(value: dict[str, Any], records: dict[Any, Any]) -> bool:
+    """A webhook may have a `type` of its own, and a field that only one member has."""
+    owners = Counter(json_name(cls, name, value) for cls in records for name in field_types(cls))
+    return any(owners[name] == 1 for name in value)
 
 
 def _no_member(name: str, records: dict[Any, Any]) -> Mismatch:
