@@ -1,5 +1,6 @@
 // Timeouts for a signal that a program builds from a promise of its own instead of a race.
 import assert from "node:assert/strict";
+import { mock } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import type { Run } from "caxton-sdk";
@@ -270,11 +271,12 @@ for (const cachedRuns of [0, 10])
     async "a losing helper that returns data of its signal fails the run"({ call, signal }) {
       const helpers: [(reply: { text: string }) => unknown, boolean][] = [
         [({ text }) => text, true],
-        [({ text }) => `The customer said ${text}`, true],
-        [({ text }) => ({ kind: "reply", lines: [text] }), true],
-        [() => "stopped", false],
+        [({ text }) => `The customer said ${text}`, false],
+        [({ text }) => ({ kind: "reply", lines: [text] }), false],
+        [() => "yesterday", false],
         [() => true, false],
       ];
+      const warned = mock.method(console, "warn").mock;
       for (const [convert, fails] of helpers) {
         const result = call(async (run) => {
           const read = async () => convert(await run.signal<{ text: string }>("x"));
@@ -287,6 +289,11 @@ for (const cachedRuns of [0, 10])
         if (fails) await assert.rejects(result, /'x' received signal 'x' after .* lost a race/);
         else assert.equal(await result, 2);
       }
+      const warnings = warned.calls.filter((each) =>
+        /never be read/.test(String(each.arguments[1])),
+      );
+      warned.restore();
+      assert.equal(warnings.length, 2);
     },
 
     async "a wait that timed out inside a finished step consumes no signal"({ call, signal }) {

@@ -1,32 +1,27 @@
 // Recognises a value that was made from a signal's payload.
 const PARTS_MAX = 100;
 
-/** Whether `result` contains the payload or one of its parts, possibly inside a longer text. */
-export function isMadeFrom(result: unknown, payload: unknown): boolean {
+/** Whether `result` is the payload or one of its parts, or directly contains the payload. */
+export function isTakenFrom(result: unknown, payload: unknown): boolean {
   if (payload === undefined) return false;
-  // A flag or a small number is as likely to be the code's own constant.
-  const sources = partsOf(payload).filter(
-    (part, at) => !at || (part && part !== true && part !== 1),
-  );
-  return partsOf(result).some((part) =>
-    sources.some(
-      (source) =>
-        part === source ||
-        (typeof part === "string" &&
-          typeof source === "string" &&
-          source.length > 1 &&
-          part.includes(source)),
-    ),
-  );
+  const members: unknown[] = result && typeof result === "object" ? Object.values(result) : [];
+  return result === payload || members.includes(payload) || dataOf(payload).includes(result);
 }
 
-/** Returns the value and its outermost parts. It calls no getter, which could have an effect. */
-function partsOf(value: unknown): unknown[] {
+/** A text that both share, such as an id, may also come from elsewhere. */
+export function mayQuote(result: unknown, payload: unknown): boolean {
+  const texts = (value: unknown) => dataOf(value).filter((part) => typeof part === "string");
+  const quoted = texts(payload);
+  return texts(result).some((text) => quoted.some((part) => ` ${text} `.includes(` ${part} `)));
+}
+
+/** Returns the value and its outermost parts, without flags. It calls no getter. */
+function dataOf(value: unknown): unknown[] {
   const parts = [value];
   for (const part of parts) {
     if (!part || typeof part !== "object" || ArrayBuffer.isView(part)) continue;
     for (const key of Object.keys(part).slice(0, PARTS_MAX - parts.length))
       parts.push(Object.getOwnPropertyDescriptor(part, key)?.value);
   }
-  return parts;
+  return parts.filter((part) => part && part !== true && part !== 1);
 }

@@ -1,9 +1,10 @@
 // Keeps a wait that lost `Promise.race` or `Promise.any` from swallowing a signal. JavaScript does
 // not tell a promise that it lost, so both functions are wrapped. Their results do not change.
 import { FinalFailure } from "../errors.js";
+import { warn } from "../failures.js";
 import { pb } from "../protocol/index.js";
 import { now } from "../time.js";
-import { isMadeFrom } from "./payload-parts.js";
+import { isTakenFrom, mayQuote } from "./payload-parts.js";
 import { current, type Operation, type Rival, type Scope } from "./scope.js";
 import {
   type Executor,
@@ -302,8 +303,14 @@ function trackBranch(scope: Scope, branch: Promise<unknown>, members: Interest[]
     const raced = members.filter((each) => each.fulfilled || (cause && each.operation === cause));
     for (const each of raced) each.passedOn ||= !interest.lost;
     if (!interest.lost || !cause?.signal || result === undefined) return;
-    const same = isMadeFrom(result, cause.value);
-    if (raced.some((each) => !each.lost || each.passedOn) || !(same || tags.has(branch))) return;
+    if (raced.some((each) => !each.lost || each.passedOn)) return;
+    const same = isTakenFrom(result, cause.value);
+    if (!same && mayQuote(result, cause.value))
+      warn(
+        `'${cause.key}' received signal '${cause.signal.name}' after its branch had lost a race, ` +
+          "so the branch's result may never be read. Use the signal's timeout option",
+      );
+    if (!same && !tags.has(branch)) return;
     for (const each of [interest, ...raced]) each.missed = true;
     waitsFor(scope, cause)[same ? "missed" : "converted"] = [cause, interest, ...raced];
   };
