@@ -298,6 +298,31 @@ def test_a_member_with_more_fields_needs_its_constants_and_required_fields():
     assert received({"number": "1", "currency": "EUR"}, ForeignPrice | Card) == Card("1")
 
 
+class Aliased(BaseModel):
+    kind: Literal["no"] = Field(alias="type")
+
+
+@dataclass
+class Numbered:
+    by: int
+    reason: str
+
+
+@pytest.mark.parametrize(
+    ("signal", "hint", "expected"),
+    [
+        ({"type": "text", "by": 1}, Yes | No | dict[str, Any], {"type": "text", "by": 1}),
+        (Hook("a"), Yes | No | Annotated[Hook | Card, "nested"], Hook("a")),
+        ({"type": "order.paid", "by": "a"}, Yes | No, Yes("a")),
+        ({"type": "no"}, Aliased | No, Aliased(type="no")),
+        (Amount(1), Amount[int] | Amount[str], Amount(1)),
+        ({"by": "a", "reason": "b"}, Yes | Numbered, Yes("a")),
+    ],
+)
+def test_a_union_accepts_what_only_one_member_can_read(signal, hint, expected):
+    assert received(signal, hint) == expected
+
+
 def test_a_signal_finds_its_member_under_another_name():
     class Fraud(No):
         pass

@@ -1,6 +1,7 @@
 """Finds the member of a union that an object names, or whose fields it has."""
 
 import copy
+import re
 import sys
 from collections import Counter
 from typing import Any, Literal
@@ -17,7 +18,9 @@ from caxton._codec.records import (
     pydantic_fields,
 )
 from caxton._codec.syntax import Marked
-from caxton._codec.types import NONE, UNION, Mismatch, split
+from caxton._codec.types import NONE, SCALARS, Mismatch, alternatives, split
+
+_NO_OBJECTS = (*SCALARS, Literal, list, tuple, set)
 
 
 def name_note(cls: Any) -> dict[str, Any]:
@@ -33,19 +36,44 @@ def named_member(value: dict[str, Any], members: list[Any], sent: bool) -> tuple
     records = {origin(cls): each for each in members if is_record(cls := split(each)[0])}
     note = value.note if type(value) is Marked else {}
     if "name" in note:
-        return (value, member) if (member := _noted(note, records)) else None
+        member = _noted(note, records, _is_closed(value, members))
+        # Only the fields tell `Box[int]` from `Box[str]`.
+        alike = [each for each in members if member and _class_of(each) is _class_of(member)]
+        return (value, member) if member and len(alike) < 2 else None
     if len(records) < 2 or type(tag := value.get("type")) is not str:
         return None
-    tagged = {cls: each for cls, each in records.items() if "type" not in field_types(cls)}
-    checked = sent and len(tagged) == len(records)
+    tagged = {cls: each for cls, each in records.items() if "type" not in _json_names(cls, value)}
+    checked = sent and len(tagged) == len(records) and _is_closed(value, members)
     spelled = {cls.__name__.casefold(): each for cls, each in tagged.items() if checked}
     if member := _called(tag, tagged, subclasses=checked) or spelled.get(tag.casefold()):
         rest = copy.copy(value)
         del rest["type"]
         return rest, member
-    if checked and not _has_telling_field(value, records):
+    if checked and tag.isidentifier() and not _has_telling_field(value, records):
         raise _no_member(tag, records)
     return None
+
+
+def _class_of(member: Any) -> Any:
+    return origin(split(member)[0])
+
+
+def _json_names(cls: Any, value: dict[str, Any]) -> set[str]:
+    return {json_name(cls, name, value) for name in field_types(cls)}
+
+
+def _is_closed(value: dict[str, Any], members: list[Any]) -> bool:
+    """Whether only the union's own records, with their own fields, can take an object."""
+    return all(
+        _count_fields(value, cls, args) is not None if is_record(cls) else cls in _NO_OBJECTS
+        for cls, args in map(split, members)
+    )
+
+
+def reads(member: Any, value: dict[str, Any], path: str) -> bool:
+    """Whether the member has the field with which this path of an error begins."""
+    field = re.match(r"\.([^.\[]+)", path)
+    return bool(field and field[1] in _json_names(_class_of(member), value))
 
 
 def likeliest_members(value: dict[str, Any], members: list[Any]) -> list[Any]:
@@ -68,10 +96,11 @@ def _count_fields(value: dict[str, Any], cls: Any, args: tuple[Any, ...]) -> int
     """Returns None for a model that can take other fields than its own."""
     config, code = getattr(cls, "model_config", {}), getattr(cls, "__pydantic_decorators__", None)
     validators = code.model_validators.values() if code else ()
+    aliases = [each.validation_alias for each in pydantic_fields(cls).values()]
     if (
         config.get("extra") == "allow"
         or any(each.info.mode != "after" for each in validators)
-        or any(hasattr(each.validation_alias, "path") for each in pydantic_fields(cls).values())
+        or any(hasattr(one, "path") for each in aliases for one in getattr(each, "choices", [each]))
         or getattr(cls, "__pydantic_root_model__", False)
     ):
         return None
@@ -81,12 +110,14 @@ def _count_fields(value: dict[str, Any], cls: Any, args: tuple[Any, ...]) -> int
 def _may_be(value: dict[str, Any], cls: Any, args: tuple[Any, ...]) -> bool:
     """Whether the object has the record's required fields and its constants."""
     for name, hint in field_types(cls, args).items():
-        part, (kind, options) = json_of(cls, name, value), split(hint)
+        part, kinds = json_of(cls, name, value), list(alternatives(hint))
         if part is MISSING:
-            is_optional = kind is UNION and NONE in options and not pydantic_fields(cls)
+            is_optional = (NONE, ()) in kinds and not pydantic_fields(cls)
             if not is_optional and all(each is MISSING for each in default_of(cls, name)):
                 return False
-        elif kind is Literal and part not in [getattr(each, "value", each) for each in options]:
+        elif all(kind is Literal for kind, _ in kinds) and part not in [
+            getattr(each, "value", each) for _, options in kinds for each in options
+        ]:
             return False
     return True
 
@@ -98,7 +129,7 @@ def _called(name: str, records: dict[Any, Any], subclasses: bool = True) -> Any:
     return found[-1] if found else None
 
 
-def _noted(note: dict[str, Any], records: dict[Any, Any]) -> Any:
+def _noted(note: dict[str, Any], records: dict[Any, Any], is_closed: bool) -> Any:
     name, module = note["name"], note.get("module", "")
     # An alias in the sender's module keeps a renamed class readable.
     alias = getattr(sys.modules.get(module), "__dict__", {}).get(name)
@@ -106,15 +137,15 @@ def _noted(note: dict[str, Any], records: dict[Any, Any]) -> Any:
         if member := _called(each, records) or (isinstance(alias, type) and records.get(alias)):
             return member
     # Another program may have its own names for the members.
-    is_shared = module != "__main__" or alias is not None
-    if len(records) > 1 and is_shared and any(cls.__module__ == module for cls in records):
+    is_shared = any(cls.__module__ == module for cls in records) and (module != "__main__" or alias)
+    if is_closed and len(records) > 1 and is_shared:
         raise _no_member(name, records)
     return None
 
 
 def _has_telling_field(value: dict[str, Any], records: dict[Any, Any]) -> bool:
     """A webhook may have a `type` of its own, and a field that only one member has."""
-    owners = Counter(json_name(cls, name, value) for cls in records for name in field_types(cls))
+    owners = Counter(name for cls in records for name in _json_names(cls, value))
     return any(owners[name] == 1 for name in value)
 
 
