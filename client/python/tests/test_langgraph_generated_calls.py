@@ -210,6 +210,35 @@ async def verdict(served, program):
     return "" if program.paid == right and result == dict(right.keys()) else str(result)
 
 
+async def test_a_task_that_outlives_an_interrupt_takes_no_place_of_the_next_execution(app):
+    program, late, tasks = Program(0), asyncio.Event(), []
+    program.kind, program.carrier, program.stamp = "tool", "closure", ""
+    program.customers = ["ann", "bob", "cy", "di"]
+
+    async def delayed(customer):
+        await late.wait()
+        await program.call(customer)
+
+    async def node(state):
+        if not tasks:
+            tasks.extend(asyncio.create_task(delayed(each)) for each in ("ann", "cy"))
+            await asyncio.gather(program.call("bob"), program.call("di"))
+        for customer in ("bob", "di", "cy", "ann"):
+            if customer == "ann":
+                late.set()
+                await asyncio.gather(*tasks, return_exceptions=True)
+            await program.call(customer)
+        return {}
+
+    graph = StateGraph(State).add_node("n", node).set_entry_point("n").compile()
+    served = serve_graph(app, graph, name="g", attempts=1)
+    async with app.worker():
+        handle = await served.submit({})
+        await handle.answer(await handle.question(timeout=30), "yes")
+        await handle.result(30)
+    assert program.paid == Counter((each, each) for each in program.customers)
+
+
 @pytest.mark.parametrize("batches", [1, pytest.param(8, marks=pytest.mark.long)])
 def test_each_call_continues_its_own_progress(app, batches):
     first = int(os.environ.get("SEED") or (batches > 1 and random.randrange(1 << 20)))

@@ -246,6 +246,9 @@ class Execution:
     def _match(self, call: Call) -> Slot:
         self._end_left_over()
         node, within = current_node.get(), self._live.scope().owner
+        if not within and any(each.is_interrupted for each in node.lineage()):
+            # The node's next execution could give the same place to another call.
+            raise HandlerExit("the node has stopped at an interrupt, and will run again")
         slot = node.claim(call, within.key if within else "")
         if call.traits:
             decisions.check_graph(self._live, node, slot, call.traits)
@@ -448,6 +451,7 @@ class Execution:
             if not stop.args[0]:
                 raise self._live.fail(FinalFailure(BREAKPOINTS)) from None
             await draining.let_calls_finish(self._live, node)
+            node.is_interrupted = True
             await node.calls.flush()
             raised = {each.id: each for each in stop.args[0]} | node.round().raised
             raise GraphInterrupt(tuple(raised.values())) from None

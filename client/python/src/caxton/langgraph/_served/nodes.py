@@ -148,6 +148,8 @@ class Node:
         # By its number, the turn that each call of a foreign graph runs, and its first step.
         self._turns: dict[int, tuple[str, int]] = {}
         self.is_saved, self.is_call = True, False
+        # It has stopped at an interrupt, and another Node stands for its next execution.
+        self.is_interrupted = False
         self.has_failed = self.has_response = self.tool_has_failed = False
         self.has_unrecorded_call = self.has_answer = False
         self.tool_count = self.ended_children = 0
