@@ -277,23 +277,25 @@ for (const cachedRuns of [0, 10])
         [() => true, false],
       ];
       const warned = mock.method(console, "warn").mock;
-      for (const [convert, fails] of helpers) {
+      for (const [index, [convert, fails]] of helpers.entries()) {
         const result = call(async (run) => {
-          const read = async () => convert(await run.signal<{ text: string }>("x"));
+          const read = async () =>
+            convert(await run.signal<{ text: string }>(`x${index}`, { name: "x" }));
           await Promise.race([read(), run.sleep("deadline", 20)]);
           await run.step("remind", () => signal(run, "x", { text: "yes", urgent: true }));
           await run.sleep("rest", 20);
           await run.step("send", () => signal(run, "x", 2));
           return run.signal("again", { name: "x" });
         });
-        if (fails) await assert.rejects(result, /'x' received signal 'x' after .* lost a race/);
+        if (fails) await assert.rejects(result, /'x0' received signal 'x' after .* lost a race/);
         else assert.equal(await result, 2);
       }
-      const warnings = warned.calls.filter((each) =>
-        /never be read/.test(String(each.arguments[1])),
+      // Each replay warns again.
+      const keys = warned.calls.flatMap(
+        (each) => /^'(\w+)' .* never be read/.exec(String(each.arguments[1]))?.[1] ?? [],
       );
       warned.restore();
-      assert.equal(warnings.length, 2);
+      assert.deepEqual([...new Set(keys)], ["x1", "x2"]);
     },
 
     async "a wait that timed out inside a finished step consumes no signal"({ call, signal }) {
