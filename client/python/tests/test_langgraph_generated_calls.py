@@ -26,9 +26,11 @@ from langgraph.graph import StateGraph
 from langgraph.prebuilt import ToolNode
 from langgraph.runtime import get_runtime
 from langgraph.types import interrupt
+from waiting import until
 
 from caxton import RunFailed, current_run
 from caxton.langgraph import serve_graph
+from caxton.langgraph._served.nodes import current_node
 
 CAPTURED = ["closure", "dict", "object", "method", "default", "variable"]
 CARRIERS = {
@@ -237,6 +239,40 @@ async def test_a_task_that_outlives_an_interrupt_takes_no_place_of_the_next_exec
         await handle.answer(await handle.question(timeout=30), "yes")
         await handle.result(30)
     assert program.paid == Counter((each, each) for each in program.customers)
+
+
+async def test_a_task_finishes_although_its_sync_caller_has_stopped_at_an_interrupt(app):
+    paid = []
+
+    @task
+    def receipt():
+        return 1
+
+    @task
+    def pay():
+        paid.append("ann")
+        node = current_node.get()
+        until(lambda: node.parent.is_interrupted)
+        return receipt().result()
+
+    @task
+    def ask():
+        return interrupt("ok?")
+
+    def body(state):
+        payment = pay()
+        ask().result()
+        payment.result()
+        return {}
+
+    inner = StateGraph(State).add_node("n", body).set_entry_point("n").compile()
+    outer = StateGraph(State).add_node("o", lambda state: inner.invoke(state)).set_entry_point("o")
+    served = serve_graph(app, outer.compile(), name="g", attempts=1)
+    async with app.worker():
+        handle = await served.submit({})
+        await handle.answer(await handle.question(timeout=30), "yes")
+        await handle.result(30)
+    assert paid == ["ann"]
 
 
 @pytest.mark.parametrize("batches", [1, pytest.param(8, marks=pytest.mark.long)])

@@ -246,7 +246,7 @@ class Execution:
     def _match(self, call: Call) -> Slot:
         self._end_left_over()
         node, within = current_node.get(), self._live.scope().owner
-        if not within and any(each.is_interrupted for each in node.lineage()):
+        if not within and node.has_stopped():
             # The node's next execution could give the same place to another call.
             raise HandlerExit("the node has stopped at an interrupt, and will run again")
         slot = node.claim(call, within.key if within else "")

@@ -348,6 +348,12 @@ class Node:
     def lineage(self) -> list[Node]:
         return [self, *self.parent.lineage()] if self.parent else []
 
+    def has_stopped(self) -> bool:
+        """Whether an interrupt has ended its code. A child that still runs may finish."""
+        if self.is_interrupted or not self.parent or self in self.parent.children:
+            return self.is_interrupted
+        return self.parent.has_stopped()
+
     def neighbours(self) -> list[Node]:
         """Returns the running nodes whose work would be lost if this one's failure were raised."""
         others = list(self.parent.children) if self.parent else []
