@@ -1,5 +1,6 @@
 import math
 import re
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 from datetime import UTC, date, datetime, timedelta
 from decimal import Decimal
@@ -303,9 +304,33 @@ class Aliased(BaseModel):
 
 
 @dataclass
+class Unexplained:
+    note: str = ""
+
+
+@dataclass
 class Numbered:
     by: int
     reason: str
+
+
+@dataclass
+class Receipt[T]:
+    value: T
+
+
+@pytest.mark.parametrize(
+    ("signal", "hint"),
+    [
+        ({"by": "a", "reason": "b"}, Yes | Numbered),
+        (Amount("a"), Receipt[str] | Amount[int] | Amount[bool]),
+        *(({"type": "deny", "by": "a"}, Yes | No | each) for each in (str, Decimal, Sequence[int])),
+        ({"decision": "deny"}, Unexplained | No | str),
+    ],
+)
+def test_a_union_never_falls_back_to_a_member_that_was_not_meant(signal, hint):
+    with pytest.raises(PayloadError):
+        received(signal, hint)
 
 
 @pytest.mark.parametrize(
@@ -316,7 +341,8 @@ class Numbered:
         ({"type": "order.paid", "by": "a"}, Yes | No, Yes("a")),
         ({"type": "no"}, Aliased | No, Aliased(type="no")),
         (Amount(1), Amount[int] | Amount[str], Amount(1)),
-        ({"by": "a", "reason": "b"}, Yes | Numbered, Yes("a")),
+        (Amount(1), Amount[int] | Amount[str] | Receipt[int], Amount(1)),
+        ({"type": "Amount", "value": 1}, Amount[int] | Amount[str] | Receipt[int], Amount(1)),
     ],
 )
 def test_a_union_accepts_what_only_one_member_can_read(signal, hint, expected):

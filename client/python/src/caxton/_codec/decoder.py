@@ -34,7 +34,7 @@ from caxton._codec.types import (
     pydantic_adapter,
     split,
 )
-from caxton._codec.unions import likeliest_members, name_note, named_member, reads
+from caxton._codec.unions import likeliest_members, name_note, named_member
 
 COLLECTIONS: dict[Any, Any] = {
     **{cls: cls for cls in (list, tuple, set, frozenset, deque)},
@@ -170,24 +170,12 @@ def _union(value: Any, members: tuple[Any, ...], checks: Checks) -> Any:
     if exact in members:
         return convert(value, exact, checks)
     if is_choice and checks.unambiguous:
-        likeliest = likeliest_members(value, candidates)
-        try:
-            return _first_fitting(value, likeliest, checks)
-        except Mismatch as error:
-            # A member with fewer fields is a fair reading only if it does not ignore the bad one.
-            others = [m for m in candidates if m not in likeliest and reads(m, value, error.path)]
-            if not others:
-                raise
-            candidates = others
-    return _first_fitting(value, candidates, checks)
-
-
-def _first_fitting(value: Any, candidates: list[Any], checks: Checks) -> Any:
+        candidates = likeliest_members(value, candidates)
     if len(candidates) == 1:
         return convert(value, candidates[0], checks)
     if all(pydantic_adapter(split(member)[0]) for member in candidates):
         chosen = models.validate(value, pydantic_adapter(*candidates))
-        if checks.unambiguous and isinstance(value, dict):
+        if checks.unambiguous and exact is dict:
             names = field_types(class_of(chosen)).keys()
             alike = [m for m in candidates if field_types(split(m)[0]).keys() == names]
             _reject_ambiguous(list(_fitting(value, alike, checks)) or [chosen])

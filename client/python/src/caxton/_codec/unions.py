@@ -1,10 +1,9 @@
 """Finds the member of a union that an object names, or whose fields it has."""
 
 import copy
-import re
 import sys
-from collections import Counter
-from typing import Any, Literal
+from collections import Counter, abc
+from typing import Any, Literal, Union
 
 from caxton._codec.classes import find_subclass
 from caxton._codec.records import (
@@ -18,9 +17,7 @@ from caxton._codec.records import (
     pydantic_fields,
 )
 from caxton._codec.syntax import Marked
-from caxton._codec.types import NONE, SCALARS, Mismatch, alternatives, split
-
-_NO_OBJECTS = (*SCALARS, Literal, list, tuple, set)
+from caxton._codec.types import NONE, UNION, Mismatch, alternatives, pydantic_adapter, split
 
 
 def name_note(cls: Any) -> dict[str, Any]:
@@ -37,9 +34,7 @@ def named_member(value: dict[str, Any], members: list[Any], sent: bool) -> tuple
     note = value.note if type(value) is Marked else {}
     if "name" in note:
         member = _noted(note, records, _is_closed(value, members))
-        # Only the fields tell `Box[int]` from `Box[str]`.
-        alike = [each for each in members if member and _class_of(each) is _class_of(member)]
-        return (value, member) if member and len(alike) < 2 else None
+        return _narrowed(value, member, members) if member else None
     if len(records) < 2 or type(tag := value.get("type")) is not str:
         return None
     tagged = {cls: each for cls, each in records.items() if "type" not in _json_names(cls, value)}
@@ -48,14 +43,18 @@ def named_member(value: dict[str, Any], members: list[Any], sent: bool) -> tuple
     if member := _called(tag, tagged, subclasses=checked) or spelled.get(tag.casefold()):
         rest = copy.copy(value)
         del rest["type"]
-        return rest, member
+        return _narrowed(rest, member, members)
     if checked and tag.isidentifier() and not _has_telling_field(value, records):
         raise _no_member(tag, records)
     return None
 
 
-def _class_of(member: Any) -> Any:
-    return origin(split(member)[0])
+def _narrowed(value: dict[str, Any], member: Any, members: list[Any]) -> tuple[Any, Any] | None:
+    """Only the fields tell `Box[int]` from `Box[str]`."""
+    alike = [each for each in members if origin(split(each)[0]) is origin(split(member)[0])]
+    if len(alike) < 2:
+        return value, member
+    return (value, Union[*alike]) if len(alike) < len(members) else None
 
 
 def _json_names(cls: Any, value: dict[str, Any]) -> set[str]:
@@ -64,16 +63,7 @@ def _json_names(cls: Any, value: dict[str, Any]) -> set[str]:
 
 def _is_closed(value: dict[str, Any], members: list[Any]) -> bool:
     """Whether only the union's own records, with their own fields, can take an object."""
-    return all(
-        _count_fields(value, cls, args) is not None if is_record(cls) else cls in _NO_OBJECTS
-        for cls, args in map(split, members)
-    )
-
-
-def reads(member: Any, value: dict[str, Any], path: str) -> bool:
-    """Whether the member has the field with which this path of an error begins."""
-    field = re.match(r"\.([^.\[]+)", path)
-    return bool(field and field[1] in _json_names(_class_of(member), value))
+    return all(_count_fields(value, *split(each)) is not None for each in members)
 
 
 def likeliest_members(value: dict[str, Any], members: list[Any]) -> list[Any]:
@@ -82,9 +72,9 @@ def likeliest_members(value: dict[str, Any], members: list[Any]) -> list[Any]:
     Otherwise a bad or unknown field would turn a rejection into an approval that needs less.
     """
     hints = [split(member) for member in members]
-    counts = [_count_fields(value, *hint) if is_record(hint[0]) else None for hint in hints]
-    if value and all(count == 0 for count in counts):
-        known = ", ".join(origin(cls).__name__ for cls, _ in hints)
+    counts = [_count_fields(value, *hint) for hint in hints]
+    if value and all(count == 0 for count in counts) and any(is_record(cls) for cls, _ in hints):
+        known = ", ".join(origin(cls).__name__ for cls, _ in hints if is_record(cls))
         raise Mismatch(f"the object has no field of any of [{known}]")
     scored = zip(counts, hints, strict=True)
     most = max((count for count, hint in scored if count and _may_be(value, *hint)), default=0)
@@ -93,7 +83,10 @@ def likeliest_members(value: dict[str, Any], members: list[Any]) -> list[Any]:
 
 
 def _count_fields(value: dict[str, Any], cls: Any, args: tuple[Any, ...]) -> int | None:
-    """Returns None for a model that can take other fields than its own."""
+    """Returns None for a member that can take other fields than its own."""
+    if not is_record(cls):
+        is_mapping = isinstance(cls, type) and issubclass(cls, abc.Mapping)
+        return None if is_mapping or cls in (Any, UNION) or pydantic_adapter(cls) else 0
     config, code = getattr(cls, "model_config", {}), getattr(cls, "__pydantic_decorators__", None)
     validators = code.model_validators.values() if code else ()
     aliases = [each.validation_alias for each in pydantic_fields(cls).values()]
