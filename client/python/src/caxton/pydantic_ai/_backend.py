@@ -30,6 +30,7 @@ from caxton._agent_owner import missing_call
 from caxton._agent_parts import joined, split
 from caxton._engine.effect_call import EffectCall, WatchedCall, note_key
 from caxton._engine.operations import call_local
+from caxton._log import log
 from caxton._protocol import pb
 from caxton.charge import Charge
 from caxton.errors import EffectFailed
@@ -164,6 +165,8 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
             # The framework would tell the model, which would call again with a new key.
             if is_tool and _is_timeout(payload) and (may_have_acted or "_read_key" in vars(call)):
                 raise TimeoutError("the tool has exceeded its timeout")
+            if is_tool and isinstance(payload, dict) and payload.get("kind") == "approval_required":
+                _warn_of_repeated_effects(run, operation.key)
             return payload
 
         async def call_once(call: EffectCall) -> object:
@@ -198,6 +201,17 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
             if settled.startswith("done") and settled != "done, says the kept result":
                 payload = _from_person(payload, is_tool, is_model)
             return deps.restore(usage.restore(joined(run, payload)))
+
+
+def _warn_of_repeated_effects(run: Run, tool: str) -> None:
+    with run._live.lock:
+        inner = [e for key, e in run._live.history.entries.items() if key.startswith(f"{tool}/")]
+    if effects := [each.key for each in inner if each.kind == pb.ENTRY_KIND_EFFECT]:
+        log.warning(
+            "'%s' ran before its tool raised ApprovalRequired. After the approval, the tool starts "
+            "again with new keys. Raise it before any paid call, or use current_run().approve",
+            effects[0],
+        )
 
 
 def _is_timeout(payload: object) -> bool:
