@@ -271,7 +271,7 @@ for (const cachedRuns of [0, 10])
     async "a losing helper that returns data of its signal fails the run"({ call, signal }) {
       const helpers: [(reply: { text: string }) => unknown, boolean][] = [
         [({ text }) => text, true],
-        [({ text }) => `The customer said ${text}`, false],
+        [({ text }) => `The customer said "${text}".`, false],
         [({ text }) => ({ kind: "reply", lines: [text] }), false],
         [() => "yesterday", false],
         [() => true, false],

@@ -8,11 +8,18 @@ export function isTakenFrom(result: unknown, payload: unknown): boolean {
   return result === payload || members.includes(payload) || dataOf(payload).includes(result);
 }
 
-/** A text that both share, such as an id, may also come from elsewhere. */
+/** A text or number that both share, such as an id, may also come from elsewhere. */
 export function mayQuote(result: unknown, payload: unknown): boolean {
-  const texts = (value: unknown) => dataOf(value).filter((part) => typeof part === "string");
-  const quoted = texts(payload);
-  return texts(result).some((text) => quoted.some((part) => ` ${text} `.includes(` ${part} `)));
+  const quoted = phrasesOf(payload);
+  return phrasesOf(result).some((phrase) => quoted.some((part) => phrase.includes(part)));
+}
+
+/** Returns the value's texts and numbers, with one space before and after each word. */
+function phrasesOf(value: unknown): string[] {
+  return dataOf(value)
+    .filter((part) => typeof part === "string" || typeof part === "number")
+    .map((part) => ` ${part} `.replace(/[^\p{L}\p{N}]+/gu, " "))
+    .filter((phrase) => phrase !== " ");
 }
 
 /** Returns the value and its outermost parts, without flags. It calls no getter. */
