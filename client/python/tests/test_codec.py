@@ -342,11 +342,15 @@ def test_a_union_never_falls_back_to_a_member_that_was_not_meant(signal, hint):
         ({"type": "no"}, Aliased | No, Aliased(type="no")),
         (Amount(1), Amount[int] | Amount[str], Amount(1)),
         (Amount(1), Amount[int] | Amount[str] | Receipt[int], Amount(1)),
-        ({"type": "Amount", "value": 1}, Amount[int] | Amount[str] | Receipt[int], Amount(1)),
     ],
 )
 def test_a_union_accepts_what_only_one_member_can_read(signal, hint, expected):
     assert received(signal, hint) == expected
+
+
+def test_a_result_keeps_its_text_in_a_union_of_one_generic_class():
+    hint = Amount[Decimal] | Amount[str] | Card
+    assert decode(encode(Amount("007"), hint), hint) == Amount("007")
 
 
 def test_a_signal_finds_its_member_under_another_name():

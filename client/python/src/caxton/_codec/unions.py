@@ -43,7 +43,7 @@ def named_member(value: dict[str, Any], members: list[Any], sent: bool) -> tuple
     if member := _called(tag, tagged, subclasses=checked) or spelled.get(tag.casefold()):
         rest = copy.copy(value)
         del rest["type"]
-        return _narrowed(rest, member, members)
+        return rest, member
     if checked and tag.isidentifier() and not _has_telling_field(value, records):
         raise _no_member(tag, records)
     return None
