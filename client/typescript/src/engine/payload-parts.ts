@@ -18,7 +18,7 @@ export function mayQuote(result: unknown, payload: unknown): boolean {
 function phrasesOf(value: unknown): string[] {
   return dataOf(value)
     .filter((part) => typeof part === "string" || typeof part === "number")
-    .map((part) => ` ${part} `.replace(/[^\p{L}\p{N}]+/gu, " "))
+    .map((part) => ` ${part} `.replace(/[\p{P}\s]+/gu, " "))
     .filter((phrase) => phrase !== " ");
 }
 
