@@ -17,6 +17,9 @@ final class Activity {
   /** A lock is usually released soon, but its owner may be waiting for the next outcome. */
   private static final long LOCKED_MILLIS_MAX = 250;
 
+  /** A longer delay of a check shows that the worker has no time for the code's threads either. */
+  private static final long CHECK_DELAY_MILLIS_MAX = 100;
+
   private static final Pattern JOIN =
       Pattern.compile("Future|CountDownLatch|ForkJoin|Condition|Queue|Flock");
   private static final Set<String> POOL_WAITS = Set.of("getTask", "awaitWork", "awaitTermination");
@@ -37,21 +40,28 @@ final class Activity {
   /** The threads that wait for an outcome which has no number. */
   int unordered;
 
+  private long checkDueMillis = Threads.FOREVER;
+  private long stalledMillis;
+
   /** A thread's time between two operations. */
   private static final class Reaction {
     final Thread thread;
     final long begunMillis = Threads.millis();
 
     /** Since when the thread is busy; 0 if it was seen waiting. */
-    long busyMillis = begunMillis;
+    long busyMillis;
+
+    /** When it last ran, instead of waiting for a lock. */
+    long ranMillis;
 
     /** A platform thread that has waited without a timeout may now do other work of its pool. */
     boolean over;
 
     boolean doubtful;
 
-    Reaction(Thread thread) {
+    Reaction(Thread thread, long now) {
       this.thread = thread;
+      busyMillis = ranMillis = now;
     }
   }
 
@@ -61,7 +71,19 @@ final class Activity {
   private final SequencedMap<Thread, Reaction> outside = new LinkedHashMap<>();
 
   void enter(Thread thread) {
-    outside.putFirst(thread, new Reaction(thread));
+    outside.putFirst(thread, new Reaction(thread, unstalledMillis()));
+  }
+
+  /** Says whether {@link #isActive} will be called again as soon as the worker has time. */
+  void expectCheck(boolean soon) {
+    long now = Threads.millis();
+    stalledMillis += Math.max(0, now - checkDueMillis);
+    checkDueMillis = soon ? now + CHECK_DELAY_MILLIS_MAX : Threads.FOREVER;
+  }
+
+  /** The clock of a reaction's limits, which stands still while a check is overdue. */
+  private long unstalledMillis() {
+    return Math.min(Threads.millis(), checkDueMillis) - stalledMillis;
   }
 
   void leave(Thread thread) {
@@ -116,7 +138,7 @@ final class Activity {
     return false;
   }
 
-  private static boolean isBusy(Reaction reaction) {
+  private boolean isBusy(Reaction reaction) {
     if (reaction.over) {
       return false;
     }
@@ -130,15 +152,19 @@ final class Activity {
       reaction.busyMillis = 0;
       return false;
     }
+    long now = unstalledMillis();
     if (reaction.busyMillis == 0) {
       // After a timer, a pool's thread may already be doing other work.
-      reaction.busyMillis = Threads.millis();
+      reaction.busyMillis = reaction.ranMillis = now;
       reaction.doubtful = !thread.isVirtual();
     }
-    if (reaction.doubtful && Threads.millis() - reaction.busyMillis >= LOCKED_MILLIS_MAX) {
+    if (reaction.doubtful && now - reaction.busyMillis >= LOCKED_MILLIS_MAX) {
       reaction.over = true;
     }
-    return Threads.millis() - reaction.busyMillis < limit;
+    if (limit == RUNNING_MILLIS_MAX) {
+      reaction.ranMillis = now;
+    }
+    return now - reaction.busyMillis < RUNNING_MILLIS_MAX && now - reaction.ranMillis < limit;
   }
 
   private static boolean isLocked(Thread thread) {
