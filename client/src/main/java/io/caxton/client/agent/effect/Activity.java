@@ -51,8 +51,10 @@ final class Activity {
     /** Since when the thread is busy; 0 if it was seen waiting. */
     long busyMillis;
 
-    /** When it last ran, instead of waiting for a lock. */
-    long ranMillis;
+    long seenMillis;
+
+    /** The part of its busy time that it has spent at locks. */
+    long lockedMillis;
 
     /** A platform thread that has waited without a timeout may now do other work of its pool. */
     boolean over;
@@ -61,7 +63,7 @@ final class Activity {
 
     Reaction(Thread thread, long now) {
       this.thread = thread;
-      busyMillis = ranMillis = now;
+      busyMillis = seenMillis = now;
     }
   }
 
@@ -155,16 +157,18 @@ final class Activity {
     long now = unstalledMillis();
     if (reaction.busyMillis == 0) {
       // After a timer, a pool's thread may already be doing other work.
-      reaction.busyMillis = reaction.ranMillis = now;
+      reaction.busyMillis = reaction.seenMillis = now;
+      reaction.lockedMillis = 0;
       reaction.doubtful = !thread.isVirtual();
     }
     if (reaction.doubtful && now - reaction.busyMillis >= LOCKED_MILLIS_MAX) {
       reaction.over = true;
     }
-    if (limit == RUNNING_MILLIS_MAX) {
-      reaction.ranMillis = now;
+    if (limit == LOCKED_MILLIS_MAX) {
+      reaction.lockedMillis += now - reaction.seenMillis;
     }
-    return now - reaction.busyMillis < RUNNING_MILLIS_MAX && now - reaction.ranMillis < limit;
+    reaction.seenMillis = now;
+    return now - reaction.busyMillis < RUNNING_MILLIS_MAX && reaction.lockedMillis < limit;
   }
 
   private static boolean isLocked(Thread thread) {

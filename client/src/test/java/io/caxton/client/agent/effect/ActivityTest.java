@@ -56,7 +56,7 @@ class ActivityTest {
       await().until(() -> thread.getState() == Thread.State.BLOCKED);
 
       assertThat(check()).isTrue();
-      await().until(() -> !check());
+      await().atMost(Duration.ofMinutes(1)).until(() -> !check());
     }
   }
 
@@ -65,6 +65,6 @@ class ActivityTest {
     passTime(2_100);
 
     assertThat(check()).isTrue();
-    await().until(() -> !check());
+    await().atMost(Duration.ofMinutes(1)).until(() -> !check());
   }
 }
