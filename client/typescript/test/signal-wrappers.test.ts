@@ -275,6 +275,7 @@ for (const cachedRuns of [0, 10])
         [({ text }) => ({ kind: "reply", lines: [text] }), false],
         [() => "yesterday", false],
         [() => true, false],
+        [({ text }) => `reply=${text}`, false],
       ];
       const warned = mock.method(console, "warn").mock;
       for (const [index, [convert, fails]] of helpers.entries()) {
@@ -295,7 +296,7 @@ for (const cachedRuns of [0, 10])
         (each) => /^'(\w+)' .* never be read/.exec(String(each.arguments[1]))?.[1] ?? [],
       );
       warned.restore();
-      assert.deepEqual([...new Set(keys)], ["x1", "x2"]);
+      assert.deepEqual([...new Set(keys)], ["x1", "x2", "x5"]);
     },
 
     async "a wait that timed out inside a finished step consumes no signal"({ call, signal }) {

@@ -14,11 +14,11 @@ export function mayQuote(result: unknown, payload: unknown): boolean {
   return phrasesOf(result).some((phrase) => quoted.some((part) => phrase.includes(part)));
 }
 
-/** Returns the value's texts and numbers, with one space before and after each word. */
+/** Returns the value's texts and numbers, with one space before and after each word or symbol. */
 function phrasesOf(value: unknown): string[] {
   return dataOf(value)
     .filter((part) => typeof part === "string" || typeof part === "number")
-    .map((part) => ` ${part} `.replace(/[\p{P}\s]+/gu, " "))
+    .map((part) => ` ${part} `.replace(/\p{S}/gu, " $& ").replace(/[\p{P}\s]+/gu, " "))
     .filter((phrase) => phrase !== " ");
 }
 
