@@ -16,7 +16,7 @@ class ActivityTest {
 
   private void react() {
     while (computes) {
-      Thread.yield();
+      Thread.onSpinWait();
     }
     synchronized (lock) {
       lock.notifyAll();
