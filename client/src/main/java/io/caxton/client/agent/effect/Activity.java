@@ -14,7 +14,7 @@ final class Activity {
   /** Keeps a thread that polls from holding back the outcome that it polls for. */
   private static final long RUNNING_MILLIS_MAX = 2_000;
 
-  /** A lock is usually released soon, but its owner may be waiting for the next outcome. */
+  /** Applies instead at a lock whose owner may be waiting for the next outcome. */
   private static final long LOCKED_MILLIS_MAX = 250;
 
   /** A longer delay of a check shows that the worker has no time for the code's threads either. */
@@ -23,13 +23,6 @@ final class Activity {
   private static final Pattern JOIN =
       Pattern.compile("Future|CountDownLatch|ForkJoin|Condition|Queue|Flock");
   private static final Set<String> POOL_WAITS = Set.of("getTask", "awaitWork", "awaitTermination");
-  private static final ClassValue<Boolean> LOCKS =
-      new ClassValue<>() {
-        @Override
-        protected Boolean computeValue(Class<?> blocker) {
-          return blocker.getName().contains("Reentrant");
-        }
-      };
 
   /** The threads that the code has created, and that have not begun an operation. */
   final AtomicInteger unseenThreads = new AtomicInteger();
@@ -40,6 +33,7 @@ final class Activity {
   /** The threads that wait for an outcome which has no number. */
   int unordered;
 
+  private final Set<Waiter> waiters;
   private long checkDueMillis = Threads.FOREVER;
   private long stalledMillis;
 
@@ -51,10 +45,14 @@ final class Activity {
     /** Since when the thread is busy; 0 if it was seen waiting. */
     long busyMillis;
 
+    /** When it was last seen busy. */
     long seenMillis;
 
     /** The part of its busy time that it has spent at locks. */
     long lockedMillis;
+
+    /** It has spent its time for locks at one that a waiter may hold. */
+    boolean behindWaiter;
 
     /** A platform thread that has waited without a timeout may now do other work of its pool. */
     boolean over;
@@ -71,6 +69,10 @@ final class Activity {
    * The threads that are outside operations. The latest is first, because it is most likely busy.
    */
   private final SequencedMap<Thread, Reaction> outside = new LinkedHashMap<>();
+
+  Activity(Set<Waiter> waiters) {
+    this.waiters = waiters;
+  }
 
   void enter(Thread thread) {
     outside.putFirst(thread, new Reaction(thread, unstalledMillis()));
@@ -145,8 +147,8 @@ final class Activity {
       return false;
     }
     Thread thread = reaction.thread;
-    long limit = limitMillis(thread);
-    if (limit == 0) {
+    Progress progress = Progress.of(thread);
+    if (progress == Progress.WAITING) {
       reaction.over =
           !thread.isVirtual()
               && (thread.getState() == Thread.State.WAITING
@@ -159,32 +161,23 @@ final class Activity {
       // After a timer, a pool's thread may already be doing other work.
       reaction.busyMillis = reaction.seenMillis = now;
       reaction.lockedMillis = 0;
+      reaction.behindWaiter = false;
       reaction.doubtful = !thread.isVirtual();
     }
     if (reaction.doubtful && now - reaction.busyMillis >= LOCKED_MILLIS_MAX) {
       reaction.over = true;
     }
-    if (limit == LOCKED_MILLIS_MAX) {
-      reaction.lockedMillis += now - reaction.seenMillis;
-    }
+    boolean locked = progress == Progress.LOCKED;
+    reaction.lockedMillis += locked ? now - reaction.seenMillis : 0;
     reaction.seenMillis = now;
-    return now - reaction.busyMillis < RUNNING_MILLIS_MAX && reaction.lockedMillis < limit;
-  }
-
-  private static boolean isLocked(Thread thread) {
-    Object blocker = LockSupport.getBlocker(thread);
-    return blocker != null && LOCKS.get(blocker.getClass());
-  }
-
-  private static long limitMillis(Thread thread) {
-    // The blocker is read on both sides, because the thread may be about to get or miss its lock.
-    boolean locked = isLocked(thread);
-    return switch (thread.getState()) {
-      case NEW, RUNNABLE -> RUNNING_MILLIS_MAX;
-      case BLOCKED -> LOCKED_MILLIS_MAX;
-      case WAITING, TIMED_WAITING -> locked || isLocked(thread) ? LOCKED_MILLIS_MAX : 0;
-      case TERMINATED -> 0;
-    };
+    if (now - reaction.busyMillis >= RUNNING_MILLIS_MAX) {
+      return false;
+    }
+    if (!reaction.behindWaiter && reaction.lockedMillis >= LOCKED_MILLIS_MAX) {
+      reaction.lockedMillis = 0;
+      reaction.behindWaiter = Progress.isBehind(thread, waiters.stream().map(each -> each.thread));
+    }
+    return !(locked && reaction.behindWaiter);
   }
 
   /** Whether something other than an outcome might continue the code. */

@@ -16,7 +16,8 @@ import java.util.stream.Stream;
 final class Scope {
   final Invocation live;
   final String prefix;
-  final Activity activity = new Activity();
+  final Set<Waiter> waiters = new HashSet<>();
+  final Activity activity = new Activity(waiters);
   final OutputWriter.Speaker speaker;
 
   /** The keys that were used with this prefix, and the scope that used each. */
@@ -31,8 +32,6 @@ final class Scope {
   /** Each completes after the callbacks of a future that the code was given. */
   @SuppressWarnings("UndefinedEquals") // A CompletableFuture equals only itself.
   final Set<CompletableFuture<Void>> callbacks = new HashSet<>();
-
-  final Set<Waiter> waiters = new HashSet<>();
 
   /** The thread on which the engine called the code. */
   volatile Thread main;

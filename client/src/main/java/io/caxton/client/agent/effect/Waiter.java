@@ -7,8 +7,10 @@ final class Waiter {
   private final Scope scope;
   private final Runnable onWake;
 
+  final Thread thread = Thread.currentThread();
+
   /** Other runs may need a platform thread, so a cached handler must not keep one. */
-  final boolean pooled = !Thread.currentThread().isVirtual();
+  final boolean pooled = !thread.isVirtual();
 
   private final CompletableFuture<Void> gate = new CompletableFuture<>();
 

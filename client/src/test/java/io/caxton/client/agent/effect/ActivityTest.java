@@ -4,12 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class ActivityTest {
-  private final Activity activity = new Activity();
+  private final Activity activity = new Activity(Set.of());
   private final Object lock = new Object();
   private volatile boolean computes = true;
   private final Thread thread = new Thread(this::react);
