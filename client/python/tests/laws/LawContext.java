@@ -73,6 +73,9 @@ record LawContext(Pass pass, DurableRun run, String path, Observer observer, Bra
 
   void see(String id, String asked, String kind, Object outcome) {
     Map<String, Object> fields = LawLedger.object("key", path + id, kind, outcome);
+    if (!branch.speaker().isEmpty()) {
+      LawLibrary.call();
+    }
     synchronized (observer) {
       String digest = Integer.toHexString((observer.digest().get() + fields).hashCode());
       observer.digest().set(digest);

@@ -26,6 +26,7 @@ DEFAULT_FAULTS = [
     *["replay"] * 5,
     *["evict"] * 4,
     *["budget+evict", "quota+evict", "kill", "sigterm", "lease", "response+evict", "failover"],
+    "stall+replay",
 ]
 
 

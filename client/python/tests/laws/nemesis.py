@@ -41,6 +41,12 @@ async def lease(batch, worker, random):
     await asyncio.sleep(1)
 
 
+async def stall(batch, worker, random):
+    worker.process.send_signal(signal.SIGSTOP)
+    await asyncio.sleep(random.uniform(0.3, 3))
+    worker.process.send_signal(signal.SIGCONT)
+
+
 async def response(batch, worker, random):
     await batch.proxy.lose_responses(random.uniform(0.05, 0.2))
 
@@ -65,5 +71,5 @@ async def failover(batch, worker, random):
 
 FAULTS = {
     f.__name__: f
-    for f in (kill, sigterm, lease, response, quota, budget, failover, pause, version, move)
+    for f in (kill, sigterm, lease, stall, response, quota, budget, failover, pause, version, move)
 }
