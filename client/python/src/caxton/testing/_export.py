@@ -2,6 +2,7 @@
 
 import json
 import os
+import warnings
 from collections.abc import Iterable
 from pathlib import Path
 
@@ -18,9 +19,11 @@ def read_export(path: str | os.PathLike[str]) -> tuple[Message, list[Message]]:
     """Returns the run's summary, and the entries that a worker would load."""
     export = pb.GetRunResponse()
     try:
-        json_format.ParseDict(
-            json.loads(Path(path).read_bytes()), export, ignore_unknown_fields=True
-        )
+        # Protobuf reads standard Base64 with the URL-safe decoder, which warns in Python 3.15.
+        with warnings.catch_warnings(action="ignore", category=FutureWarning):
+            json_format.ParseDict(
+                json.loads(Path(path).read_bytes()), export, ignore_unknown_fields=True
+            )
     except (ValueError, TypeError, json_format.ParseError) as error:
         raise ValueError(f"{path} is not an exported run. {_ADVICE}") from error
     task, entries = export.run.task, [each for each in export.entries if not each.derived]
