@@ -108,29 +108,6 @@ def test_a_tool_starts_once_although_its_sub_agent_needs_approvals(app, options)
         assert (handle.result_sync(), log) == ("paidpaid", ["start"])
 
 
-@pytest.mark.parametrize("form", ["raise first", "raise later", "approve"])
-def test_a_tool_that_pays_before_it_raises_for_an_approval_is_warned(app, caplog, form):
-    paid = []
-
-    async def pay(context: RunContext) -> str:
-        if form == "raise first" and not context.tool_call_approved:
-            raise ApprovalRequired
-        await current_run().effect("deposit", lambda _: paid.append("deposit"))
-        if form == "approve":
-            await current_run().approve("rest", "Pay the rest?")
-        elif not context.tool_call_approved:
-            raise ApprovalRequired
-        return "paid"
-
-    ask = replayed(app, durable(scripted([], ("pay",)), pay))
-    with app.worker():
-        handle = ask.submit_sync("go")
-        handle.answer_sync(handle.question_sync().key, "yes")
-        assert handle.result_sync() == "paid"
-    warned = "deposit' ran before its tool raised ApprovalRequired" in caplog.text
-    assert warned if form == "raise later" else (warned, paid) == (False, ["deposit"])
-
-
 def test_a_resume_token(app):
     tokens = []
 

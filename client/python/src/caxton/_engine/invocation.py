@@ -369,6 +369,11 @@ class Invocation:
                 if recorded:
                     self.divergence.check_owner(key)
                 space.keys.add(key)
+                if scope.key_of and kind in ACTING_KINDS:
+                    try:
+                        key = scope.key_of(key, kind, arguments)
+                    except FinalFailure as rejection:
+                        raise self.fail(rejection) from None
                 operation = self.open(scope, key, kind)
                 operation.rounds = space.rounds
                 if kind in ACTING_KINDS or self.history.has_acted_in(key):

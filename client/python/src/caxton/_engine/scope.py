@@ -76,6 +76,8 @@ class Scope(KeySpace):
     ticks: Ticks | None = None
     fork_failure: ForkFailure | None = None
     framework: Framework | None = None
+    # Gives an effect or child the key of the same call in an earlier run of this code.
+    key_of: Callable[[str, int, tuple[Any, ...]], str] | None = None
 
     def __init__(
         self, history: History, on_quiet: Callable[[Scope], None], owner: Operation | None = None
@@ -83,6 +85,8 @@ class Scope(KeySpace):
         super().__init__(owner.key + "/" if owner else "")
         self.history = history
         self.owner = owner
+        if owner:
+            self.key_of = owner.scope.key_of
         self.activity = Activity(lambda: on_quiet(self))
         # The steps, effects and values that have no outcome yet.
         self.running: set[Operation] = set()

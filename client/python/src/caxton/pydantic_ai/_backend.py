@@ -30,7 +30,6 @@ from caxton._agent_owner import missing_call
 from caxton._agent_parts import joined, split
 from caxton._engine.effect_call import EffectCall, WatchedCall, note_key
 from caxton._engine.operations import call_local
-from caxton._log import log
 from caxton._protocol import pb
 from caxton.charge import Charge
 from caxton.errors import EffectFailed
@@ -38,6 +37,7 @@ from caxton.pydantic_ai import _keys
 from caxton.pydantic_ai._deps import ToolDeps
 from caxton.pydantic_ai._errors import AgentEffect, as_original
 from caxton.pydantic_ai._metering import Metering
+from caxton.pydantic_ai._reruns import ToolRerun
 from caxton.pydantic_ai._usage import ToolUsage
 from caxton.run.options import EffectOptions, tries_for
 from caxton.run.run import Run, current_run
@@ -165,14 +165,14 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
             # The framework would tell the model, which would call again with a new key.
             if is_tool and _is_timeout(payload) and (may_have_acted or "_read_key" in vars(call)):
                 raise TimeoutError("the tool has exceeded its timeout")
-            if is_tool and isinstance(payload, dict) and payload.get("kind") == "approval_required":
-                _warn_of_repeated_effects(run, operation.key)
-            return payload
+            return rerun.added_to(payload) if rerun else payload
 
         async def call_once(call: EffectCall) -> object:
             call.__class__ = WatchedCall
             if is_tool and hold_for is not None:
                 note_key(operation.scope)
+            if rerun:
+                live.scope().key_of = rerun.key_of
             token = _call.set(call)
             try:
                 with usage.counting():
@@ -184,6 +184,7 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
         live, tries = run._live, tries_for(call_once, (), config, EffectOptions)
         operation = run._begin(key, pb.ENTRY_KIND_EFFECT, call_once)
         operation.origin.predetermined = predetermined
+        rerun = ToolRerun(live, operation.key, tool) if tool else None
         charges, hold_for = config.get("charges", ()), config.get("hold_for")
         effect = AgentEffect(live, operation, tries, Any, charges, None, hold_for, False)
         effect.is_tool, effect.usage, effect.deps = is_tool, usage, deps
@@ -200,18 +201,8 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
             settled = live.history.entries[operation.key].settled
             if settled.startswith("done") and settled != "done, says the kept result":
                 payload = _from_person(payload, is_tool, is_model)
-            return deps.restore(usage.restore(joined(run, payload)))
-
-
-def _warn_of_repeated_effects(run: Run, tool: str) -> None:
-    with run._live.lock:
-        inner = [e for key, e in run._live.history.entries.items() if key.startswith(f"{tool}/")]
-    if effects := [each.key for each in inner if each.kind == pb.ENTRY_KIND_EFFECT]:
-        log.warning(
-            "'%s' ran before its tool raised ApprovalRequired. After the approval, the tool starts "
-            "again with new keys. Raise it before any paid call, or use current_run().approve",
-            effects[0],
-        )
+            payload = deps.restore(usage.restore(joined(run, payload)))
+            return rerun.restore(payload) if rerun else payload
 
 
 def _is_timeout(payload: object) -> bool:
