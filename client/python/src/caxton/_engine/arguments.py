@@ -94,24 +94,6 @@ class ArgumentGuard:
             )
 
 
-def describe_call(kind: int, call: tuple[Any, ...]) -> object:
-    """Returns what can be seen of an effect's function and arguments, or of a child's input."""
-    if kind == pb.ENTRY_KIND_CHILD:
-        task = call[0].child.task
-        return task.queue, task.ordering_key, zlib.crc32(identity(task.payload))
-    function, *arguments = call
-    while isinstance(function, partial):
-        arguments += *function.args, *function.keywords.values()
-        function = function.func
-    name = getattr(function, "__qualname__", type(function).__qualname__)
-    if isinstance(function, FunctionType):
-        arguments += _captured(function)
-        if function.__name__ == "<lambda>":
-            arguments += function.__code__.co_names, *function.__code__.co_consts
-    # One argument that cannot be seen, such as a client, does not hide the others.
-    return name, [_digest((None, each)) for each in arguments]
-
-
 def _captured(function: FunctionType) -> Iterator[object]:
     """The scalars that a closure reads from the handler's variables, as in `state.value.cents`."""
     own = {name for frame, _ in walk_stack(None) for name in frame.f_code.co_cellvars}

@@ -1,11 +1,13 @@
 package io.caxton.client.agent.effect;
 
+import com.google.common.base.Suppliers;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -128,13 +130,15 @@ final class Activity {
     if (waking > 0) {
       return true;
     }
+    Supplier<Set<String>> waiterClasses =
+        Suppliers.memoize(() -> Progress.classesOf(waiters.stream().map(each -> each.thread)));
     // A thread can wake one that the first scan has passed, and then wait itself.
     for (int scan = 0; scan < 2 && !outside.isEmpty(); scan++) {
       for (var each = outside.values().iterator(); each.hasNext(); ) {
         Reaction reaction = each.next();
         if (reaction.thread.getState() == Thread.State.TERMINATED) {
           each.remove();
-        } else if (isBusy(reaction)) {
+        } else if (isBusy(reaction, waiterClasses)) {
           return true;
         }
       }
@@ -142,7 +146,7 @@ final class Activity {
     return false;
   }
 
-  private boolean isBusy(Reaction reaction) {
+  private boolean isBusy(Reaction reaction, Supplier<Set<String>> waiterClasses) {
     if (reaction.over) {
       return false;
     }
@@ -175,7 +179,7 @@ final class Activity {
     }
     if (!reaction.behindWaiter && reaction.lockedMillis >= LOCKED_MILLIS_MAX) {
       reaction.lockedMillis = 0;
-      reaction.behindWaiter = Progress.isBehind(thread, waiters.stream().map(each -> each.thread));
+      reaction.behindWaiter = Progress.isLockedIn(thread, waiterClasses.get());
     }
     return !(locked && reaction.behindWaiter);
   }

@@ -1,8 +1,10 @@
 package io.caxton.client.agent.effect;
 
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What a thread is doing, as far as another thread can see. */
@@ -42,16 +44,21 @@ enum Progress {
   }
 
   /**
-   * Whether one of the waiting threads may hold the lock that this thread needs. The JVM does not
-   * name an owner that is virtual, so any thread inside the class that asks for the lock counts.
+   * Whether the thread asks for a lock in one of these classes. The JVM does not name an owner that
+   * is virtual, so any thread inside that class may be the owner.
    */
-  static boolean isBehind(Thread thread, Stream<Thread> waiting) {
+  static boolean isLockedIn(Thread thread, Set<String> classes) {
     Optional<String> asker =
         classesOf(thread).filter(name -> !PARKING.matcher(name).lookingAt()).findFirst();
-    // Every waiter is inside the engine, but holds none of its locks.
-    return asker.filter(name -> !name.startsWith("io.caxton.client.agent.")).isPresent()
-        && of(thread) == LOCKED
-        && waiting.anyMatch(each -> classesOf(each).anyMatch(asker.get()::equals));
+    return asker.filter(classes::contains).isPresent() && of(thread) == LOCKED;
+  }
+
+  /** Omits the engine, which holds none of its locks while it waits. */
+  static Set<String> classesOf(Stream<Thread> waiters) {
+    return waiters
+        .flatMap(Progress::classesOf)
+        .filter(name -> !name.startsWith("io.caxton.client.agent."))
+        .collect(Collectors.toSet());
   }
 
   /** A nested class counts as the outermost one. */

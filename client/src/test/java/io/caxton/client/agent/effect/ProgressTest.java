@@ -32,8 +32,8 @@ class ProgressTest {
     try {
       await().until(() -> Progress.of(locked) == Progress.LOCKED);
 
-      assertThat(Progress.isBehind(locked, Stream.of(other, owner))).isTrue();
-      assertThat(Progress.isBehind(locked, Stream.of(other))).isFalse();
+      assertThat(Progress.isLockedIn(locked, Progress.classesOf(Stream.of(other, owner)))).isTrue();
+      assertThat(Progress.isLockedIn(locked, Progress.classesOf(Stream.of(other)))).isFalse();
     } finally {
       outcome.complete("");
       locked.join();
