@@ -1,21 +1,39 @@
 """A tool that Pydantic AI runs again after an `ApprovalRequired` does not pay twice."""
 
 import asyncio
+from dataclasses import dataclass
 from functools import partial
 
 import pytest
 
 pytest.importorskip("pydantic_ai")
 
-from pydantic_ai import ApprovalRequired, RunContext
+from pydantic_ai import (
+    Agent,
+    ApprovalRequired,
+    DeferredToolRequests,
+    FunctionToolset,
+    ModelResponse,
+    RunContext,
+    TextPart,
+    ToolApproved,
+    ToolCallPart,
+)
+from pydantic_ai.capabilities import HandleDeferredToolCalls
+from pydantic_ai.models.function import FunctionModel
 from test_pydantic_ai import durable, replayed, scripted
 
 from caxton import current_run
 from caxton.errors import RunFailed
+from caxton.pydantic_ai import CaxtonDurability
 
 
 def approved(app, tool, questions=1):
-    ask = replayed(app, durable(scripted([], (tool.__name__,)), tool))
+    return answered(app, durable(scripted([], (tool.__name__,)), tool), questions)
+
+
+def answered(app, agent, questions):
+    ask = replayed(app, agent)
     with app.worker():
         handle = ask.submit_sync("go")
         for _ in range(questions):
@@ -73,17 +91,82 @@ def test_a_call_before_the_approval_is_made_once(app, form):
     assert (paid, len(reads)) == (["deposit", "rest"], 2)
 
 
-def test_another_call_may_have_the_same_key(app):
-    sent = []
+@pytest.mark.parametrize("form", ["effect", "child", "new id"])
+def test_a_started_call_is_made_once(app, form):
+    paid = []
+
+    @app.task
+    async def child(run, what: str) -> None:
+        paid.append(what)
 
     async def pay(context: RunContext) -> str:
-        if not context.tool_call_approved:
-            await current_run().effect("notify", lambda _: sent.append("pending"))
-            raise ApprovalRequired
-        await current_run().effect("notify", lambda _: sent.append("paid"))
+        run = current_run()
+        id = await run.uuid("id") if form == "new id" else None
+        if form == "child":
+            deposit = await run.start("deposit", child, "deposit")
+        else:
+            deposit = await run.start_effect("deposit", lambda _: paid.append(id))
+        require(context)
+        await deposit.result()
         return "paid"
 
-    assert (approved(app, pay), sent) == ("paid", ["pending", "paid"])
+    assert (approved(app, pay), len(paid)) == ("paid", 1)
+
+
+@pytest.mark.parametrize("form", ["dict", "branch", "default", "method", "long text", "field"])
+def test_another_call_may_have_the_same_key(app, form):
+    sent = []
+
+    @dataclass
+    class Mail:
+        text: str
+
+        def send(self, call):
+            sent.append(self.text)
+
+    async def pay(context: RunContext) -> str:
+        notify = partial(current_run().effect, "notify")
+        text = str(context.tool_call_approved)
+        body = {"text": text}
+        match form:
+            case "dict":
+                await notify(lambda _: sent.append(body["text"]))
+            case "branch" if text == "True":
+                await notify(lambda _: sent.append("True"))
+            case "branch":
+                await notify(lambda _: sent.append("False"))
+            case "default":
+                await notify(lambda _, text=text: sent.append(text))
+            case "method":
+                await notify(Mail(text).send)
+            case "long text":
+                await notify(lambda _, long: sent.append(long.strip()), text + " " * 5000)
+            case "field":
+                await notify(lambda _: sent.append(str(context.tool_call_approved)))
+        require(context)
+        return "paid"
+
+    assert (approved(app, pay), sent) == ("paid", ["False", "True"])
+
+
+def test_a_later_call_with_the_same_id_pays_for_itself(app):
+    paid = []
+
+    def respond(messages, _):
+        order = len(messages) // 2
+        call = ToolCallPart("pay", {"order": order}, "call_0")
+        return ModelResponse([call if order < 2 else TextPart("done")])
+
+    async def pay(context: RunContext, order: int) -> str:
+        await current_run().effect("fee", lambda _: paid.append(order))
+        require(context)
+        return "paid"
+
+    tools = FunctionToolset([pay], id="tools").approval_required(lambda *call: call[2]["order"])
+    agent = Agent(
+        FunctionModel(respond), name="clerk", toolsets=[tools], capabilities=[CaxtonDurability()]
+    )
+    assert (answered(app, agent, 2), paid) == ("done", [0, 1])
 
 
 def test_a_call_that_failed_is_made_again(app):
@@ -102,23 +185,49 @@ def test_a_call_that_failed_is_made_again(app):
     assert (approved(app, pay), tries) == ("tried", [1, 1])
 
 
-@pytest.mark.parametrize("change", ["with other arguments", "from another line"])
-def test_a_call_that_may_be_a_repeat_fails_the_run(app, change):
+@pytest.mark.parametrize("reason", ["has read tool_call_approved", "has changed the tool's"])
+def test_a_call_that_may_be_a_repeat_fails_the_run(app, reason):
     paid = []
 
-    def charge(call, cents):
-        paid.append(cents)
-
-    async def pay(context: RunContext) -> str:
-        if context.tool_call_approved and change == "from another line":
-            await current_run().effect("deposit", charge, 1)
-        await current_run().effect("deposit", charge, 1 + len(paid))
+    async def pay(context: RunContext, cents: int) -> str:
+        if "read" in reason:
+            print(context.tool_call_approved)
+        await current_run().effect("deposit", lambda _: paid.append(cents))
         require(context)
         return "paid"
 
-    with pytest.raises(RunFailed, match=f"deposit' was made before .* again {change}"):
-        approved(app, pay)
+    def approve(context, requests):
+        answer = ToolApproved(override_args=None if "read" in reason else {"cents": 2})
+        return requests.build_results(approvals={requests.approvals[0].tool_call_id: answer})
+
+    capabilities = [HandleDeferredToolCalls(approve), CaxtonDurability(name="clerk")]
+    agent = Agent(scripted([], ("pay", {"cents": 1})), tools=[pay], capabilities=capabilities)
+    with pytest.raises(RunFailed, match=f"deposit' was made before .* which {reason}"):
+        answered(app, agent, 0)
     assert paid == [1]
+
+
+def test_own_code_continues_the_agent(app, caplog):
+    paid = []
+
+    async def pay(context: RunContext) -> str:
+        await current_run().effect("deposit", lambda _: paid.append("deposit"))
+        require(context)
+        return "paid"
+
+    agent = durable(scripted([], ("pay", {}, "call-1")), pay, approval_options=False)
+
+    @app.task
+    async def ask(run) -> str:
+        first = await agent.run("go", output_type=[str, DeferredToolRequests])
+        await run.sleep("replay", 0.05)
+        answers = first.output.build_results(approvals={"call-1": True})
+        history = first.all_messages()
+        return (await agent.run(message_history=history, deferred_tool_results=answers)).output
+
+    with app.worker(cached_runs=0):
+        assert (ask.submit_sync().result_sync(), paid) == ("paid", ["deposit"])
+    assert "is repeated if another step or task continues the agent" in caplog.text
 
 
 def test_a_sub_agent_runs_again_with_a_warning(app, caplog):

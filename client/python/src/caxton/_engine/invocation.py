@@ -369,12 +369,15 @@ class Invocation:
                 if recorded:
                     self.divergence.check_owner(key)
                 space.keys.add(key)
-                if scope.key_of and kind in ACTING_KINDS:
+                checksum = 0
+                if scope.identify and kind in ACTING_KINDS:
                     try:
-                        key = scope.key_of(key, kind, arguments)
+                        key, checksum = scope.identify(key, kind, arguments)
                     except FinalFailure as rejection:
                         raise self.fail(rejection) from None
                 operation = self.open(scope, key, kind)
+                if checksum:
+                    operation.origin.arguments_digest = checksum
                 operation.rounds = space.rounds
                 if kind in ACTING_KINDS or self.history.has_acted_in(key):
                     note_action(self.agent_streams)

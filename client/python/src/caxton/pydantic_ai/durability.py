@@ -50,6 +50,7 @@ from caxton.pydantic_ai._backend import (
 from caxton.pydantic_ai._codec import AliasCodec
 from caxton.pydantic_ai._events import SignalWaiter
 from caxton.pydantic_ai._metering import Charges, Metering, Units
+from caxton.pydantic_ai._reruns import warn_of_open_requests
 from caxton.run.questions import QuestionOptions
 from caxton.run.run import Run, current_run
 
@@ -178,6 +179,8 @@ class CaxtonDurability(BaseDurabilityCapability[Any]):
         self, ctx: RunContext[Any], *, requests: DeferredToolRequests
     ) -> DeferredToolResults | None:
         run, calls = current_run(), requests.approvals
+        if run and self._approval_options is False:
+            warn_of_open_requests(run._live)
         if run is None or self._approval_options is False or not calls:
             return None
         decisions = await asyncio.gather(
