@@ -1,7 +1,6 @@
 """A tool that Pydantic AI runs again after an `ApprovalRequired` does not pay twice."""
 
 import asyncio
-from dataclasses import dataclass
 from functools import partial
 
 import pytest
@@ -24,7 +23,7 @@ from pydantic_ai.models.function import FunctionModel
 from test_pydantic_ai import durable, replayed, scripted
 
 from caxton import current_run
-from caxton.errors import RunFailed
+from caxton.errors import EffectFailed, RunFailed
 from caxton.pydantic_ai import CaxtonDurability
 
 
@@ -91,7 +90,7 @@ def test_a_call_before_the_approval_is_made_once(app, form):
     assert (paid, len(reads)) == (["deposit", "rest"], 2)
 
 
-@pytest.mark.parametrize("form", ["effect", "child", "new id"])
+@pytest.mark.parametrize("form", ["effect", "child"])
 def test_a_started_call_is_made_once(app, form):
     paid = []
 
@@ -101,11 +100,10 @@ def test_a_started_call_is_made_once(app, form):
 
     async def pay(context: RunContext) -> str:
         run = current_run()
-        id = await run.uuid("id") if form == "new id" else None
         if form == "child":
             deposit = await run.start("deposit", child, "deposit")
         else:
-            deposit = await run.start_effect("deposit", lambda _: paid.append(id))
+            deposit = await run.start_effect("deposit", lambda _: paid.append("deposit"))
         require(context)
         await deposit.result()
         return "paid"
@@ -113,40 +111,72 @@ def test_a_started_call_is_made_once(app, form):
     assert (approved(app, pay), len(paid)) == ("paid", 1)
 
 
-@pytest.mark.parametrize("form", ["dict", "branch", "default", "method", "long text", "field"])
-def test_another_call_may_have_the_same_key(app, form):
-    sent = []
-
-    @dataclass
-    class Mail:
-        text: str
-
-        def send(self, call):
-            sent.append(self.text)
+def test_an_id_is_kept_but_the_time_is_read_again(app):
+    paid, times = [], []
 
     async def pay(context: RunContext) -> str:
-        notify = partial(current_run().effect, "notify")
-        text = str(context.tool_call_approved)
-        body = {"text": text}
-        match form:
-            case "dict":
-                await notify(lambda _: sent.append(body["text"]))
-            case "branch" if text == "True":
-                await notify(lambda _: sent.append("True"))
-            case "branch":
-                await notify(lambda _: sent.append("False"))
-            case "default":
-                await notify(lambda _, text=text: sent.append(text))
-            case "method":
-                await notify(Mail(text).send)
-            case "long text":
-                await notify(lambda _, long: sent.append(long.strip()), text + " " * 5000)
-            case "field":
-                await notify(lambda _: sent.append(str(context.tool_call_approved)))
+        run = current_run()
+        times.append(await run.now("time"))
+        id = await run.uuid("id")
+        await run.effect(f"pay-{id}", lambda _: paid.append(id))
+        await run.sleep("pause", 0.01)
         require(context)
+        return str(id)
+
+    assert [approved(app, pay)] == [str(id) for id in paid]
+    assert len(set(times)) == 2
+
+
+@pytest.mark.parametrize("read", ["before", "inside", "in a step", "never"])
+def test_a_call_that_may_depend_on_the_approval_is_new(app, read):
+    sent = []
+
+    async def pay(context: RunContext) -> str:
+        run, body = current_run(), {}
+        if read == "before":
+            body["approved"] = context.tool_call_approved
+        elif read == "in a step":
+            body["approved"] = await run.step("read", lambda: context.tool_call_approved)
+        elif read == "never":
+            body["approved"] = bool(sent)
+
+        def send(call):
+            sent.append(body["approved"] if body else context.tool_call_approved)
+
+        await run.effect("notify", send)
+        if not sent[-1]:
+            raise ApprovalRequired
         return "paid"
 
-    assert (approved(app, pay), sent) == ("paid", ["False", "True"])
+    assert (approved(app, pay), sent) == ("paid", [False, True])
+
+
+def test_runs_with_the_same_history_and_call_ids_keep_their_own_calls(app):
+    paid = []
+
+    def respond(messages, _):
+        last = messages[-1].parts[-1]
+        if last.content in ("ann", "bob"):
+            return ModelResponse([ToolCallPart("pay", {}, "call_0")])
+        return ModelResponse([TextPart(last.content)])
+
+    async def pay(context: RunContext) -> str:
+        receipt = await current_run().effect("fee", lambda _: paid.append(1) or context.prompt)
+        require(context)
+        return f"paid by {receipt}"
+
+    agent = durable(
+        FunctionModel(respond), pay, approval_options={"timeout": 0.1, "default": "yes"}
+    )
+
+    @app.task
+    async def ask(run) -> list[str]:
+        history = (await agent.run("hello")).all_messages()
+        runs = (agent.run(name, message_history=history) for name in ("ann", "bob"))
+        return [each.output for each in await asyncio.gather(*runs)]
+
+    with app.worker():
+        assert (ask.submit_sync().result_sync(), paid) == (["paid by ann", "paid by bob"], [1, 1])
 
 
 def test_a_later_call_with_the_same_id_pays_for_itself(app):
@@ -169,42 +199,46 @@ def test_a_later_call_with_the_same_id_pays_for_itself(app):
     assert (answered(app, agent, 2), paid) == ("done", [0, 1])
 
 
-def test_a_call_that_failed_is_made_again(app):
-    tries = []
+@pytest.mark.parametrize("falls_back", [False, True])
+def test_a_call_that_failed_is_made_again_unless_a_fallback_has_paid(app, falls_back):
+    calls = []
 
-    def charge(call):
-        tries.append(call.number)
-        raise ValueError("declined")
+    def charge(call, card):
+        calls.append(card)
+        if len(calls) == 1:
+            raise ValueError("declined")
+        return card
 
     async def pay(context: RunContext) -> str:
-        with pytest.raises(Exception, match="declined"):
-            await current_run().effect("deposit", charge)
+        try:
+            card = await current_run().effect("a", charge, "a")
+        except EffectFailed:
+            card = falls_back and await current_run().effect("b", charge, "b")
         require(context)
-        return "tried"
+        return card
 
-    assert (approved(app, pay), tries) == ("tried", [1, 1])
+    assert (approved(app, pay), calls) == (("b", ["a", "b"]) if falls_back else ("a", ["a", "a"]))
 
 
-@pytest.mark.parametrize("reason", ["has read tool_call_approved", "has changed the tool's"])
-def test_a_call_that_may_be_a_repeat_fails_the_run(app, reason):
+@pytest.mark.parametrize("change", ["step", "override"])
+def test_a_call_with_other_arguments_fails_the_run(app, change):
     paid = []
 
-    async def pay(context: RunContext, cents: int) -> str:
-        if "read" in reason:
-            print(context.tool_call_approved)
-        await current_run().effect("deposit", lambda _: paid.append(cents))
+    async def pay(context: RunContext, seats: set[str]) -> str:
+        price = await current_run().step("price", lambda: len(paid) if change == "step" else 0)
+        await current_run().effect("deposit", lambda _: paid.append((price, seats)))
         require(context)
         return "paid"
 
     def approve(context, requests):
-        answer = ToolApproved(override_args=None if "read" in reason else {"cents": 2})
+        answer = ToolApproved(override_args=None if change == "step" else {"seats": ["B"]})
         return requests.build_results(approvals={requests.approvals[0].tool_call_id: answer})
 
     capabilities = [HandleDeferredToolCalls(approve), CaxtonDurability(name="clerk")]
-    agent = Agent(scripted([], ("pay", {"cents": 1})), tools=[pay], capabilities=capabilities)
-    with pytest.raises(RunFailed, match=f"deposit' was made before .* which {reason}"):
+    agent = Agent(scripted([], ("pay", {"seats": ["A"]})), tools=[pay], capabilities=capabilities)
+    with pytest.raises(RunFailed, match=r"deposit' was made before .* again with other arguments"):
         answered(app, agent, 0)
-    assert paid == [1]
+    assert len(paid) == 1
 
 
 def test_own_code_continues_the_agent(app, caplog):

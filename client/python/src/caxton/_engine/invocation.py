@@ -369,15 +369,12 @@ class Invocation:
                 if recorded:
                     self.divergence.check_owner(key)
                 space.keys.add(key)
-                checksum = 0
-                if scope.identify and kind in ACTING_KINDS:
+                if scope.key_of:
                     try:
-                        key, checksum = scope.identify(key, kind, arguments)
+                        key = scope.key_of(key, kind, arguments)
                     except FinalFailure as rejection:
                         raise self.fail(rejection) from None
                 operation = self.open(scope, key, kind)
-                if checksum:
-                    operation.origin.arguments_digest = checksum
                 operation.rounds = space.rounds
                 if kind in ACTING_KINDS or self.history.has_acted_in(key):
                     note_action(self.agent_streams)

@@ -76,8 +76,8 @@ class Scope(KeySpace):
     ticks: Ticks | None = None
     fork_failure: ForkFailure | None = None
     framework: Framework | None = None
-    # Gives an effect or child its checksum, and its key if an earlier call of this code made it.
-    identify: Callable[[str, int, tuple[Any, ...]], tuple[str, int]] | None = None
+    # Gives an operation the key under which an earlier call of this code made it.
+    key_of: Callable[[str, int, tuple[Any, ...]], str] | None = None
 
     def __init__(
         self, history: History, on_quiet: Callable[[Scope], None], owner: Operation | None = None
@@ -86,7 +86,7 @@ class Scope(KeySpace):
         self.history = history
         self.owner = owner
         if owner:
-            self.identify = owner.scope.identify
+            self.key_of = owner.scope.key_of
         self.activity = Activity(lambda: on_quiet(self))
         # The steps, effects and values that have no outcome yet.
         self.running: set[Operation] = set()

@@ -139,9 +139,8 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
         predetermined = isinstance(operation_id, EventStreamHandlerId) and getattr(
             params.event, "tool_call_id", ""
         ) not in _failed_tools(run)
-        args = params.tool_args if tool else None
         return await self._record(
-            run, key, metered, config, tool, args, deps, is_model, model, predetermined
+            run, key, metered, config, tool, deps, is_model, model, predetermined
         )
 
     async def _record(
@@ -151,7 +150,6 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
         body: Callable[[], Awaitable[object]],
         config: Options,
         tool: RunContext[Any] | None,
-        tool_args: object,
         deps: ToolDeps,
         is_model: bool,
         model: str | None,
@@ -167,7 +165,7 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
             # The framework would tell the model, which would call again with a new key.
             if is_tool and _is_timeout(payload) and (may_have_acted or "_read_key" in vars(call)):
                 raise TimeoutError("the tool has exceeded its timeout")
-            return payload
+            return rerun.added_to(payload) if rerun else payload
 
         async def call_once(call: EffectCall) -> object:
             call.__class__ = WatchedCall
@@ -184,7 +182,7 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
         live, tries = run._live, tries_for(call_once, (), config, EffectOptions)
         operation = run._begin(key, pb.ENTRY_KIND_EFFECT, call_once)
         operation.origin.predetermined = predetermined
-        rerun = ToolRerun(live, operation.key, tool, tool_args) if tool else None
+        rerun = ToolRerun(live, operation.key, tool) if tool else None
         charges, hold_for = config.get("charges", ()), config.get("hold_for")
         effect = AgentEffect(live, operation, tries, Any, charges, None, hold_for, False)
         effect.is_tool, effect.usage, effect.deps = is_tool, usage, deps
@@ -202,9 +200,7 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
             if settled.startswith("done") and settled != "done, says the kept result":
                 payload = _from_person(payload, is_tool, is_model)
             payload = deps.restore(usage.restore(joined(run, payload)))
-            if rerun:
-                rerun.ended(payload)
-            return payload
+            return rerun.restore(payload) if rerun else payload
 
 
 def _is_timeout(payload: object) -> bool:

@@ -1,140 +1,179 @@
 """Keeps a tool from paying twice when Pydantic AI runs it again after an `ApprovalRequired`.
 
-The second call is another effect, so its operations have other keys. Until it reads whether it is
-approved, it follows the first call's path, and its effects and children are those of that call.
+The second call is another effect, so its operations have other keys. What the first call began
+before it read whether it was approved cannot depend on the approval, so both calls share that.
 """
 
 from __future__ import annotations
 
+import re
 import sys
 import zlib
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from contextvars import ContextVar
 from functools import partial
-from traceback import walk_stack
-from types import FunctionType, MethodType
+from types import FunctionType
 from typing import Any
 
-from pydantic_ai import RunContext
+from pydantic_ai import RunContext, ToolCallPart
 
-from caxton._agent_keys import _plain
-from caxton._engine.arguments import _captured
+from caxton._engine.arguments import _captured, _digest
+from caxton._engine.divergence import ACTING_KINDS
 from caxton._engine.invocation import Invocation
+from caxton._engine.keys import paths
 from caxton._envelopes import identity
 from caxton._log import log
-from caxton._protocol import Message, pb
+from caxton._protocol import pb
 from caxton.errors import FinalFailure
 
+_FIELD = "caxton_calls"
+_UUID = re.compile(rb'"[0-9a-f-]{36}"')
+
+# Its arguments are not validated yet, so only an approver can have changed them.
+tool_call: ContextVar[ToolCallPart | None] = ContextVar("caxton_tool_call", default=None)
 _running: ContextVar[ToolRerun | None] = ContextVar("caxton_tool_rerun", default=None)
 
 
 class ToolRerun:
-    """Links a call of a tool to the earlier ones that asked for its approval."""
+    """Links a call of a tool to the earlier one that asked for its approval."""
 
-    has_read_approval = False
-
-    def __init__(self, live: Invocation, key: str, tool: RunContext[Any], args: object) -> None:
-        self._live, self._key, self._args = live, key, ascii(_plain(args))
-        self._asked = _asking_tools(live)
+    def __init__(self, live: Invocation, key: str, tool: RunContext[Any]) -> None:
+        self._live, self._key, self._call = live, key, tool_call.get()
         # A replay skips a finished step, so a call inside it cannot be found from outside.
         self._id = live.scope().prefix, tool.conversation_id, tool.tool_name, tool.tool_call_id
-        self._earlier = self._asked.get(self._id, []) if tool.tool_call_approved else []
+        asking = _asking_tools(live).get(self._id, {}) if tool.tool_call_approved else {}
+        self._run_id, self._first = tool.run_id, asking.get(tool.run_id)
+        if len(asking) == 1:
+            # The user's code may continue the conversation in another run of the agent.
+            [self._first] = asking.values()
+        # By key inside the tool: the recorded key and a checksum of the arguments.
+        self._shared: dict[str, tuple[str, int]] = {}
+        self._values: dict[str, str] = {}
+        self._has_read, self._last = False, ""
 
     @contextmanager
     def trying(self) -> Iterator[None]:
-        self.has_read_approval = False
-        self._live.scope().identify = self._identify
+        self._has_read = False
+        self._live.scope().key_of = self._key_of
         with _running.set(self):
             yield
 
-    def ended(self, payload: object) -> None:
-        self._asked.pop(self._id, None)
-        if isinstance(payload, dict) and payload.get("kind") == "approval_required":
-            self._asked[self._id] = [self, *self._earlier]
+    def note_read(self) -> None:
+        self._has_read = True
+        for key in paths(self._live.scope().prefix):
+            self._shared.pop(key.removeprefix(self._key), None)
 
-    def _identify(self, key: str, kind: int, call: tuple[Any, ...]) -> tuple[str, int]:
-        """Returns the key of the tool's effect or child, and a checksum of its arguments."""
+    def _key_of(self, key: str, kind: int, call: tuple[Any, ...]) -> str:
+        """Returns the key under which an operation of the tool is recorded."""
+        name = key.removeprefix(self._key)
+        if kind == pb.ENTRY_KIND_VALUE:
+            if (
+                self._first
+                and name in self._first._shared
+                and key not in self._live.history.entries
+            ):
+                key = self._first._shared[name][0]
+            if not self._has_read:
+                self._values[name] = key
+        if kind not in ACTING_KINDS:
+            return key
+        checksum = _checksum(kind, call)
+        if self._first and key not in self._live.history.entries:
+            key = self._first._recorded(name, checksum, self._call) or key
         # The calls of a sub-agent do not show their prompts.
         is_own = kind == pb.ENTRY_KIND_CHILD or _package(call[0]) != "caxton"
-        checksum = zlib.crc32(ascii(_describe(kind, call)).encode()) if is_own else 0
-        for earlier in [] if key in self._live.history.entries else self._earlier:
-            if made := earlier._made(key.removeprefix(self._key), kind):
-                if is_own and earlier._args != self._args:
-                    raise _rejection(made, "has changed the tool's arguments")
-                if is_own and not self.has_read_approval:
-                    return made.key, checksum
-                if is_own and made.origin.arguments_digest == checksum:
-                    raise _rejection(made, "has read tool_call_approved before reaching it")
+        if is_own and not self._has_read:
+            self._shared[name] = key, checksum
+        self._last = key
+        return key
+
+    def _recorded(self, name: str, checksum: int, call: ToolCallPart | None) -> str | None:
+        key, recorded = self._shared.get(name, (self._key + name, None))
+        if not (entry := self._live.history.entries.get(key)):
+            return None
+        if recorded is None:
+            if entry.state != pb.EFFECT_STATE_FAILED:
                 log.warning(
                     "'%s' ran before its tool raised ApprovalRequired, and the approved call uses "
                     "its key again. If that repeats it, raise first or use current_run().approve",
-                    made.key,
+                    key,
                 )
-        return key, checksum
-
-    def _made(self, name: str, kind: int) -> Message | None:
-        entries = self._live.history.entries
-        if not (entry := entries.get(self._key + name)) or entry.kind != kind:
             return None
-        # A child that fails later must not change the answer in a replay.
-        had_failed = entry.state == pb.EFFECT_STATE_FAILED and (
-            entry.outcome < entries[self._key].outcome
-        )
-        return None if had_failed else entry
+        is_changed = call and self._call and call.args_as_dict() != self._call.args_as_dict()
+        if is_changed or recorded != checksum:
+            raise FinalFailure(
+                f"'{key}' was made before its tool raised ApprovalRequired, and the approved call "
+                f"would make it again with other arguments{' of the tool' * bool(is_changed)}. "
+                "Skip it if tool_call_approved is true, or give it another key there, and resume "
+                "the run. For later runs, raise first or use current_run().approve"
+            )
+        return key
+
+    def added_to(self, record: Any) -> Any:
+        # A tool that has never read it knows of its approval in another way.
+        if not _asks(record) or not self._has_read:
+            return record
+        # A failure stands only if a fallback has followed it.
+        entries = self._live.history.entries
+        last = entries.get(self._last)
+        retried = self._last if last and last.state == pb.EFFECT_STATE_FAILED else None
+        shared = {name: call for name, call in self._shared.items() if call[0] != retried}
+        # An id may be in a call's key or arguments, whereas the time must be read again.
+        for name, key in self._values.items() if shared else ():
+            if key in entries and _UUID.fullmatch(entries[key].result):
+                shared[name] = key, 0
+        return {**record, _FIELD: shared} if shared else record
+
+    def restore(self, record: Any) -> Any:
+        """Notes a request for approval, and returns the rest of the record."""
+        asking = _asking_tools(self._live).pop(self._id, {})
+        asking.pop(self._first._run_id if self._first else self._run_id, None)
+        if _asks(record):
+            self._shared, asking[self._run_id] = record.pop(_FIELD, {}), self
+        if asking:
+            _asking_tools(self._live)[self._id] = asking
+        return record
 
 
-def _asking_tools(live: Invocation) -> dict[object, list[ToolRerun]]:
-    calls: dict[object, list[ToolRerun]] = vars(live).setdefault("asking_tools", {})
+def _asks(record: object) -> bool:
+    return isinstance(record, dict) and record.get("kind") == "approval_required"
+
+
+def _asking_tools(live: Invocation) -> dict[object, dict[str | None, ToolRerun]]:
+    """By call, and then by run of the agent, because runs may share a history and call ids."""
+    calls: dict[object, dict[str | None, ToolRerun]] = vars(live).setdefault("asking_tools", {})
     return calls
 
 
 def warn_of_open_requests(live: Invocation) -> None:
     """The user's code may continue the agent where its first calls cannot be found."""
-    for latest, *_ in list(_asking_tools(live).values()):
-        if live.history.has_acted_in(latest._key):
-            log.warning(
-                "'%s' made an effect or a child before it raised ApprovalRequired. "
-                "That call is repeated if another step or task continues the agent",
-                latest._key,
-            )
-
-
-def _rejection(made: Message, reason: str) -> FinalFailure:
-    return FinalFailure(
-        f"'{made.key}' was made before its tool raised ApprovalRequired, and the approved call, "
-        f"which {reason}, might repeat it. Skip it if tool_call_approved is true, or give it "
-        "another key there if it is another call, and resume the run"
-    )
+    for calls in list(_asking_tools(live).values()):
+        for call in list(calls.values()):
+            if call._shared:
+                log.warning(
+                    "'%s' made an effect or a child before it raised ApprovalRequired. "
+                    "That call is repeated if another step or task continues the agent",
+                    call._key,
+                )
 
 
 def _package(value: object) -> str:
     return (getattr(value, "__module__", None) or "").partition(".")[0]
 
 
-def _describe(kind: int, call: tuple[Any, ...]) -> object:
-    """Returns what can be seen of a call. Different calls may look equal."""
+def _checksum(kind: int, call: tuple[Any, ...]) -> int:
+    """Covers the small, plain arguments, and the scalars that a closure reads."""
     if kind == pb.ENTRY_KIND_CHILD:
-        task = call[0].child.task
-        return task.queue, task.ordering_key, identity(task.payload)
+        return zlib.crc32(identity(call[0].child.task.payload))
     function, *values = call
-    while isinstance(function, partial):
-        values += function.args, function.keywords
+    if isinstance(function, partial):
+        values += *function.args, *function.keywords.values()
         function = function.func
-    if isinstance(function, MethodType):
-        values.append(function.__self__)
-        function = function.__func__
-    if isinstance(function, FunctionType):
-        code = function.__code__
-        values += function.__defaults__, function.__kwdefaults__, *_captured(function)
-        if function.__name__ == "<lambda>":
-            values += code.co_code, code.co_names, code.co_consts
-        own = {name for frame, _ in walk_stack(None) for name in frame.f_code.co_cellvars}
-        for name, cell in zip(code.co_freevars, function.__closure__ or (), strict=True):
-            with suppress(ValueError):  # The variable has no value yet.
-                values += [cell.cell_contents] if name in own else []
-    name = getattr(function, "__qualname__", type(function).__qualname__)
-    return name, _plain([each for each in values if not isinstance(each, RunContext)])
+    with suppress(Exception):  # A field of the user's object may raise anything.
+        values += _captured(function) if isinstance(function, FunctionType) else ()
+        return zlib.crc32(ascii([_digest((None, each)) for each in values]).encode())
+    return 0
 
 
 class _ApprovalField:
@@ -148,7 +187,8 @@ class _ApprovalField:
             return self._default
         if rerun := _running.get():
             reader = sys._getframe(1).f_globals.get("__name__", "").partition(".")[0]
-            rerun.has_read_approval |= reader not in ("pydantic_ai", "dataclasses", "caxton")
+            if reader not in ("pydantic_ai", "dataclasses", "caxton"):
+                rerun.note_read()
         return vars(context).get(self._name, self._default)
 
     def __set__(self, context: object, value: object) -> None:

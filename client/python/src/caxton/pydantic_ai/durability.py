@@ -50,7 +50,7 @@ from caxton.pydantic_ai._backend import (
 from caxton.pydantic_ai._codec import AliasCodec
 from caxton.pydantic_ai._events import SignalWaiter
 from caxton.pydantic_ai._metering import Charges, Metering, Units
-from caxton.pydantic_ai._reruns import warn_of_open_requests
+from caxton.pydantic_ai._reruns import tool_call, warn_of_open_requests
 from caxton.run.questions import QuestionOptions
 from caxton.run.run import Run, current_run
 
@@ -146,7 +146,8 @@ class CaxtonDurability(BaseDurabilityCapability[Any]):
             ctx, call=call, tool_def=tool_def, args=args, handler=handler
         )
         if (tool_def.metadata or {}).get(METADATA_KEY) is not False or not (run := current_run()):
-            return await execute
+            with tool_call.set(call):
+                return await execute
         place = _keys.agent_run.get().prefix, ctx.run_step, call.tool_name, call.tool_call_id
         with (tool := TimedTool(run._live, "/".join(map(str, place)))).running():
             try:
