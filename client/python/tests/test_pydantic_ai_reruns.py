@@ -1,9 +1,11 @@
 """A tool that Pydantic AI runs again after an `ApprovalRequired` does not pay twice."""
 
 import asyncio
+import threading
 from functools import partial
 
 import pytest
+from waiting import until
 
 pytest.importorskip("pydantic_ai")
 
@@ -46,7 +48,7 @@ def require(context):
 
 
 @pytest.mark.parametrize("form", ["lambda", "partial", "in a step", "gathered", "child", "sync"])
-def test_a_call_before_the_approval_is_made_once(app, form):
+def test_a_call_before_the_approval_is_made_once(app, caplog, form):
     paid, reads = [], []
 
     def charge(call, what, client=None):
@@ -88,6 +90,7 @@ def test_a_call_before_the_approval_is_made_once(app, form):
 
     assert approved(app, pay_sync if form == "sync" else pay, 2) == "deposit 1, rest 2"
     assert (paid, len(reads)) == (["deposit", "rest"], 2)
+    assert not caplog.records
 
 
 @pytest.mark.parametrize("form", ["effect", "child"])
@@ -109,6 +112,52 @@ def test_a_started_call_is_made_once(app, form):
         return "paid"
 
     assert (approved(app, pay), len(paid)) == ("paid", 1)
+
+
+def test_a_race_keeps_its_winner(app):
+    booked = []
+
+    async def quote(call, seconds):
+        await asyncio.sleep(seconds)
+        return call.idempotency_key.rpartition("/")[2]
+
+    async def pay(context: RunContext) -> str:
+        run = current_run()
+        slow = await run.start_effect("slow", quote, 0.4)
+        fast = await run.start_effect("fast", quote, 0)
+        winner = await (await run.any("race", slow, fast)).result()
+        await run.effect(f"book-{winner}", lambda _: booked.append(winner))
+        require(context)
+        return winner
+
+    assert [approved(app, pay)] == booked
+
+
+@pytest.mark.parametrize("inside", ["an effect", "a read"])
+def test_a_worker_stops_during_the_first_call(app, inside):
+    calls, waiting = [], threading.Event()
+
+    async def pay(context: RunContext) -> str:
+        run = current_run()
+        if inside == "an effect":
+            await run.step("outer", partial(run.effect, "deposit", lambda _: calls.append(False)))
+        else:
+            await run.effect("notify", lambda _: calls.append(context.tool_call_approved))
+        if not waiting.is_set():
+            waiting.set()
+            await run.signal("go")
+        require(context)
+        return "paid"
+
+    ask = replayed(app, durable(scripted([], ("pay",)), pay))
+    with app.worker():
+        handle = ask.submit_sync("go")
+        until(waiting.is_set)
+    handle.signal_sync("go", None)
+    with app.worker():
+        handle.answer_sync(handle.question_sync().key, "yes")
+        assert handle.result_sync() == "paid"
+    assert calls == ([False] if inside == "an effect" else [False, True])
 
 
 def test_an_id_is_kept_but_the_time_is_read_again(app):
@@ -236,7 +285,7 @@ def test_a_call_with_other_arguments_fails_the_run(app, change):
 
     capabilities = [HandleDeferredToolCalls(approve), CaxtonDurability(name="clerk")]
     agent = Agent(scripted([], ("pay", {"seats": ["A"]})), tools=[pay], capabilities=capabilities)
-    with pytest.raises(RunFailed, match=r"deposit' was made before .* again with other arguments"):
+    with pytest.raises(RunFailed, match=r"deposit' was made before .* make it again with"):
         answered(app, agent, 0)
     assert len(paid) == 1
 

@@ -21,7 +21,8 @@ async def race(live: Invocation, operation: Operation, members: Sequence[Operati
     def has_entry(member: Operation) -> bool:
         if member.key in late:
             return member.delivered
-        return member.kind not in LOCAL_KINDS or member.ready
+        # An outcome that is only being loaded may be the earliest.
+        return member.kind not in LOCAL_KINDS or member.ready or _succeeded(live, member)
 
     def enter() -> None:
         keys = [member.key for member in members if has_entry(member)]
@@ -45,7 +46,7 @@ async def race(live: Invocation, operation: Operation, members: Sequence[Operati
                 member.ended.on_done(finished)
             member.contests += 1
         contestants = list(running)
-        # An outcome that is only being loaded may be the earliest.
+        # An outcome that is still to be delivered may be the earliest.
         if not any(_succeeded(live, member) for member in running):
             enter()
     try:

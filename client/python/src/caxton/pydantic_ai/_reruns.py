@@ -28,6 +28,7 @@ from caxton._protocol import pb
 from caxton.errors import FinalFailure
 
 _FIELD = "caxton_calls"
+_APPROVAL_FIELDS = ("tool_call_approved", "tool_call_metadata")
 _UUID = re.compile(rb'"[0-9a-f-]{36}"')
 
 # Its arguments are not validated yet, so only an approver can have changed them.
@@ -47,9 +48,11 @@ class ToolRerun:
         if len(asking) == 1:
             # The user's code may continue the conversation in another run of the agent.
             [self._first] = asking.values()
-        # By key inside the tool: the recorded key and a checksum of the arguments.
-        self._shared: dict[str, tuple[str, int]] = {}
+        # By key inside the tool: the recorded key, and a checksum of the call or 0.
+        self._shared: dict[str, list[Any]] = {}
         self._values: dict[str, str] = {}
+        # The steps and effects that have read the approval, which a later try skips.
+        self._readers: set[str] = set()
         self._has_read, self._last = False, ""
 
     @contextmanager
@@ -62,37 +65,45 @@ class ToolRerun:
     def note_read(self) -> None:
         self._has_read = True
         for key in paths(self._live.scope().prefix):
+            self._readers.add(key)
             self._shared.pop(key.removeprefix(self._key), None)
 
     def _key_of(self, key: str, kind: int, call: tuple[Any, ...]) -> str:
         """Returns the key under which an operation of the tool is recorded."""
-        name = key.removeprefix(self._key)
+        name, history = key.removeprefix(self._key), self._live.history
+        first = None if key in history.entries else self._first
+        if call and (key in self._readers or _names_approval(call[0])):
+            self._has_read = True
         if kind == pb.ENTRY_KIND_VALUE:
-            if (
-                self._first
-                and name in self._first._shared
-                and key not in self._live.history.entries
-            ):
-                key = self._first._shared[name][0]
+            key = first._shared.get(name, [key])[0] if first else key
             if not self._has_read:
                 self._values[name] = key
-        if kind not in ACTING_KINDS:
-            return key
-        checksum = _checksum(kind, call)
-        if self._first and key not in self._live.history.entries:
-            key = self._first._recorded(name, checksum, self._call) or key
-        # The calls of a sub-agent do not show their prompts.
-        is_own = kind == pb.ENTRY_KIND_CHILD or _package(call[0]) != "caxton"
-        if is_own and not self._has_read:
-            self._shared[name] = key, checksum
-        self._last = key
+        elif kind == pb.ENTRY_KIND_STEP and not self._has_read and history.settled(key):
+            self._share_inside(key)
+        elif kind in ACTING_KINDS:
+            # The calls of a sub-agent do not show their prompts.
+            is_own = kind == pb.ENTRY_KIND_CHILD or _package(call[0]) != "caxton"
+            checksum = _checksum(kind, call) if is_own and (first or not self._has_read) else None
+            key = (first and first._recorded(name, checksum, self._call)) or key
+            if is_own and not self._has_read:
+                self._shared[name] = [key, checksum]
+            if not key.startswith(self._last + "/"):
+                self._last = key
         return key
 
-    def _recorded(self, name: str, checksum: int, call: ToolCallPart | None) -> str | None:
+    def _share_inside(self, step: str) -> None:
+        for entry in self._live.history.begun_in(step + "/"):
+            if entry.kind in ACTING_KINDS:
+                self._shared.setdefault(entry.key.removeprefix(self._key), [entry.key, 0])
+                self._last = entry.key
+            else:
+                self._share_inside(entry.key)
+
+    def _recorded(self, name: str, checksum: int | None, call: ToolCallPart | None) -> str | None:
         key, recorded = self._shared.get(name, (self._key + name, None))
         if not (entry := self._live.history.entries.get(key)):
             return None
-        if recorded is None:
+        if recorded is None or checksum is None:
             if entry.state != pb.EFFECT_STATE_FAILED:
                 log.warning(
                     "'%s' ran before its tool raised ApprovalRequired, and the approved call uses "
@@ -101,29 +112,34 @@ class ToolRerun:
                 )
             return None
         is_changed = call and self._call and call.args_as_dict() != self._call.args_as_dict()
-        if is_changed or recorded != checksum:
+        if is_changed or recorded not in (0, checksum):
+            change = "the tool's overridden arguments" if is_changed else "other arguments or code"
             raise FinalFailure(
                 f"'{key}' was made before its tool raised ApprovalRequired, and the approved call "
-                f"would make it again with other arguments{' of the tool' * bool(is_changed)}. "
-                "Skip it if tool_call_approved is true, or give it another key there, and resume "
-                "the run. For later runs, raise first or use current_run().approve"
+                f"would make it again with {change}. Skip it if tool_call_approved is true, or "
+                "give it another key there, and resume the run. For later runs, raise first or "
+                "use current_run().approve"
             )
-        return key
+        return str(key)
 
     def added_to(self, record: Any) -> Any:
         # A tool that has never read it knows of its approval in another way.
         if not _asks(record) or not self._has_read:
             return record
-        # A failure stands only if a fallback has followed it.
         entries = self._live.history.entries
-        last = entries.get(self._last)
-        retried = self._last if last and last.state == pb.EFFECT_STATE_FAILED else None
-        shared = {name: call for name, call in self._shared.items() if call[0] != retried}
+        failed = {key for key, _ in self._shared.values() if self._has_failed(key)}
+        # A failure stands only if a fallback has followed it.
+        retried = {key for key in failed if self._last in failed and self._last in paths(key)}
+        shared = {name: call for name, call in self._shared.items() if call[0] not in retried}
         # An id may be in a call's key or arguments, whereas the time must be read again.
         for name, key in self._values.items() if shared else ():
             if key in entries and _UUID.fullmatch(entries[key].result):
-                shared[name] = key, 0
+                shared[name] = [key, 0]
         return {**record, _FIELD: shared} if shared else record
+
+    def _has_failed(self, key: str) -> bool:
+        entry = self._live.history.entries.get(key)
+        return bool(entry and entry.state == pb.EFFECT_STATE_FAILED)
 
     def restore(self, record: Any) -> Any:
         """Notes a request for approval, and returns the rest of the record."""
@@ -162,15 +178,24 @@ def _package(value: object) -> str:
     return (getattr(value, "__module__", None) or "").partition(".")[0]
 
 
+def _names_approval(function: object) -> bool:
+    """Finds the read in a step or effect that another worker has finished."""
+    function = function.func if isinstance(function, partial) else function
+    names = getattr(getattr(function, "__code__", None), "co_names", ())
+    return any(name in names for name in _APPROVAL_FIELDS)
+
+
 def _checksum(kind: int, call: tuple[Any, ...]) -> int:
-    """Covers the small, plain arguments, and the scalars that a closure reads."""
+    """Covers the name, the small and plain arguments, and the scalars that a closure reads."""
     if kind == pb.ENTRY_KIND_CHILD:
-        return zlib.crc32(identity(call[0].child.task.payload))
+        task = call[0].child.task
+        return zlib.crc32(f"{task.queue} {task.ordering_key} ".encode() + identity(task.payload))
     function, *values = call
     if isinstance(function, partial):
         values += *function.args, *function.keywords.values()
         function = function.func
     with suppress(Exception):  # A field of the user's object may raise anything.
+        values.append(getattr(function, "__name__", ""))
         values += _captured(function) if isinstance(function, FunctionType) else ()
         return zlib.crc32(ascii([_digest((None, each)) for each in values]).encode())
     return 0
@@ -195,5 +220,5 @@ class _ApprovalField:
         vars(context)[self._name] = value
 
 
-for _name in ("tool_call_approved", "tool_call_metadata"):
+for _name in _APPROVAL_FIELDS:
     setattr(RunContext, _name, _ApprovalField(_name))
