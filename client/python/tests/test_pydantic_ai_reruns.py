@@ -114,6 +114,55 @@ def test_a_started_call_is_made_once(app, form):
     assert (approved(app, pay), len(paid)) == ("paid", 1)
 
 
+def test_a_sync_tool_with_deps_pays_once(app):
+    paid = []
+
+    def pay(context: RunContext) -> str:
+        current_run().sync.effect("deposit", lambda _: paid.append("deposit"))
+        require(context)
+        return "paid"
+
+    options = {"timeout": 0.1, "default": "yes"}
+    agent = durable(scripted([], ("pay",)), pay, approval_options=options)
+
+    @app.task
+    async def ask(run) -> str:
+        return (await agent.run("go", deps={"orders": []})).output
+
+    with app.worker():
+        assert (ask.submit_sync().result_sync(), paid) == ("paid", ["deposit"])
+
+
+@pytest.mark.parametrize("providers", ["ab", "ba"])
+def test_the_quote_that_was_approved_is_bought(app, providers):
+    calls = []
+
+    def quote(call, provider):
+        calls.append(provider)
+        if provider == "a" and calls.count("a") == 1:
+            raise ValueError("down")
+        return provider
+
+    async def pay(context: RunContext) -> str:
+        asked = (current_run().effect(each, quote, each) for each in providers)
+        quotes = await asyncio.gather(*asked, return_exceptions=True)
+        require(context)
+        return min(each for each in quotes if isinstance(each, str))
+
+    assert (approved(app, pay), sorted(calls)) == ("b", ["a", "b"])
+
+
+def test_an_id_is_kept_without_an_effect(app):
+    ids = []
+
+    async def pay(context: RunContext) -> str:
+        ids.append(str(await current_run().uuid("id")))
+        require(context)
+        return ids[-1]
+
+    assert [approved(app, pay)] * 2 == ids
+
+
 def test_a_race_keeps_its_winner(app):
     booked = []
 

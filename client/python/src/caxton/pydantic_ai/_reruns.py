@@ -6,13 +6,14 @@ before it read whether it was approved cannot depend on the approval, so both ca
 
 from __future__ import annotations
 
+import math
 import re
-import sys
 import zlib
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from contextvars import ContextVar
 from functools import partial
+from traceback import walk_stack
 from types import FunctionType
 from typing import Any
 
@@ -29,6 +30,8 @@ from caxton.errors import FinalFailure
 
 _FIELD = "caxton_calls"
 _APPROVAL_FIELDS = ("tool_call_approved", "tool_call_metadata")
+# These read every field when they copy a context.
+_COPIERS = ("pydantic_ai", "dataclasses")
 _UUID = re.compile(rb'"[0-9a-f-]{36}"')
 
 # Its arguments are not validated yet, so only an approver can have changed them.
@@ -53,7 +56,8 @@ class ToolRerun:
         self._values: dict[str, str] = {}
         # The steps and effects that have read the approval, which a later try skips.
         self._readers: set[str] = set()
-        self._has_read, self._last = False, ""
+        self._begun: set[str] = set()
+        self._has_read = False
 
     @contextmanager
     def trying(self) -> Iterator[None]:
@@ -82,20 +86,20 @@ class ToolRerun:
             self._share_inside(key)
         elif kind in ACTING_KINDS:
             # The calls of a sub-agent do not show their prompts.
-            is_own = kind == pb.ENTRY_KIND_CHILD or _package(call[0]) != "caxton"
+            package = _package(getattr(call[0], "__module__", None))
+            is_own = kind == pb.ENTRY_KIND_CHILD or package != "caxton"
             checksum = _checksum(kind, call) if is_own and (first or not self._has_read) else None
             key = (first and first._recorded(name, checksum, self._call)) or key
             if is_own and not self._has_read:
                 self._shared[name] = [key, checksum]
-            if not key.startswith(self._last + "/"):
-                self._last = key
+            self._begun.add(key)
         return key
 
     def _share_inside(self, step: str) -> None:
         for entry in self._live.history.begun_in(step + "/"):
             if entry.kind in ACTING_KINDS:
                 self._shared.setdefault(entry.key.removeprefix(self._key), [entry.key, 0])
-                self._last = entry.key
+                self._begun.add(entry.key)
             else:
                 self._share_inside(entry.key)
 
@@ -126,20 +130,24 @@ class ToolRerun:
         # A tool that has never read it knows of its approval in another way.
         if not _asks(record) or not self._has_read:
             return record
-        entries = self._live.history.entries
-        failed = {key for key, _ in self._shared.values() if self._has_failed(key)}
-        # A failure stands only if a fallback has followed it.
-        retried = {key for key in failed if self._last in failed and self._last in paths(key)}
+        entries, retried = self._live.history.entries, self._last_failures()
         shared = {name: call for name, call in self._shared.items() if call[0] not in retried}
         # An id may be in a call's key or arguments, whereas the time must be read again.
-        for name, key in self._values.items() if shared else ():
+        for name, key in self._values.items():
             if key in entries and _UUID.fullmatch(entries[key].result):
                 shared[name] = [key, 0]
         return {**record, _FIELD: shared} if shared else record
 
-    def _has_failed(self, key: str) -> bool:
-        entry = self._live.history.entries.get(key)
-        return bool(entry and entry.state == pb.EFFECT_STATE_FAILED)
+    def _last_failures(self) -> set[str]:
+        """Returns the failed calls for which no other call, beside or after them, has stood in."""
+        entries = {
+            key: self._live.history.entries.get(key, pb.RecordedEffect()) for key in self._begun
+        }
+        failed = {key for key, entry in entries.items() if entry.state == pb.EFFECT_STATE_FAILED}
+        others = (entry for key, entry in entries.items() if failed.isdisjoint(paths(key)))
+        latest = max((entry.outcome or math.inf for entry in others), default=0)
+        last = {key for key in failed if entries[key].origin.turn > latest}
+        return {key for key in failed if not last.isdisjoint(paths(key))}
 
     def restore(self, record: Any) -> Any:
         """Notes a request for approval, and returns the rest of the record."""
@@ -166,7 +174,7 @@ def warn_of_open_requests(live: Invocation) -> None:
     """The user's code may continue the agent where its first calls cannot be found."""
     for calls in list(_asking_tools(live).values()):
         for call in list(calls.values()):
-            if call._shared:
+            if live.history.has_acted_in(call._key):
                 log.warning(
                     "'%s' made an effect or a child before it raised ApprovalRequired. "
                     "That call is repeated if another step or task continues the agent",
@@ -174,8 +182,8 @@ def warn_of_open_requests(live: Invocation) -> None:
                 )
 
 
-def _package(value: object) -> str:
-    return (getattr(value, "__module__", None) or "").partition(".")[0]
+def _package(module: str | None) -> str:
+    return (module or "").partition(".")[0]
 
 
 def _names_approval(function: object) -> bool:
@@ -211,8 +219,9 @@ class _ApprovalField:
         if context is None:
             return self._default
         if rerun := _running.get():
-            reader = sys._getframe(1).f_globals.get("__name__", "").partition(".")[0]
-            if reader not in ("pydantic_ai", "dataclasses", "caxton"):
+            # The SDK's own frames only pass a read on, as when it watches a thread's use of deps.
+            callers = (_package(each.f_globals.get("__name__")) for each, _ in walk_stack(None))
+            if next((each for each in callers if each != "caxton"), "") not in _COPIERS:
                 rerun.note_read()
         return vars(context).get(self._name, self._default)
 
