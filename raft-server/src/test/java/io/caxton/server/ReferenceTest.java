@@ -83,6 +83,7 @@ class ReferenceTest {
     anywhere.remove("caxton_server"); // This is the pytest fixture.
     // These are fields that the framework adapters store.
     Stream.of(
+            "calls",
             "counts",
             "deps",
             "format",
