@@ -2,6 +2,7 @@
 
 import asyncio
 import threading
+from contextlib import suppress
 from functools import partial
 
 import pytest
@@ -295,6 +296,28 @@ def test_a_later_call_with_the_same_id_pays_for_itself(app):
         FunctionModel(respond), name="clerk", toolsets=[tools], capabilities=[CaxtonDurability()]
     )
     assert (answered(app, agent, 2), paid) == ("done", [0, 1])
+
+
+def test_a_call_that_failed_inside_a_step_is_made_again(app):
+    calls = []
+
+    def charge(call):
+        calls.append(call)
+        if len(calls) == 1:
+            raise ValueError("down")
+        return "charged"
+
+    async def deposit():
+        with suppress(EffectFailed):
+            return await current_run().effect("deposit", charge)
+
+    async def pay(context: RunContext) -> str:
+        await current_run().effect("quote", lambda _: 5)
+        outcome = await current_run().step("try", deposit)
+        require(context)
+        return outcome
+
+    assert (approved(app, pay), len(calls)) == ("charged", 2)
 
 
 @pytest.mark.parametrize("falls_back", [False, True])

@@ -84,6 +84,8 @@ async def write(live: Invocation, operation: Operation, item: Message) -> Messag
     last = False
     if not item.HasField("end"):
         item.origin.CopyFrom(operation.origin)
+    if operation.note:
+        await operation.note.wait_or(live.ended)
     live.scheduler.hold(1)
     operation.is_writing = True
     try:

@@ -167,6 +167,8 @@ class Operation(Ticket):
     is_writing = False
     # Makes a framework's notes durable before the call.
     save_notes: Callable[[], Awaitable[None]] | None = None
+    # The write of a fact that a replay needs once it skips this operation's code.
+    note: Promise[None] | None = None
     # The same operation in a framework's earlier round, if that had not finished.
     earlier: Operation | None = None
     # A later round has taken over this wait.

@@ -6,6 +6,8 @@ before it read whether it was approved cannot depend on the approval, so both ca
 
 from __future__ import annotations
 
+import hashlib
+import json
 import math
 import re
 import zlib
@@ -13,7 +15,6 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from contextvars import ContextVar
 from functools import partial
-from traceback import walk_stack
 from types import FunctionType
 from typing import Any
 
@@ -23,20 +24,20 @@ from caxton._engine.arguments import _captured, _digest
 from caxton._engine.divergence import ACTING_KINDS
 from caxton._engine.invocation import Invocation
 from caxton._engine.keys import paths
+from caxton._engine.markers import record_unordered
 from caxton._envelopes import identity
 from caxton._log import log
 from caxton._protocol import pb
 from caxton.errors import FinalFailure
+from caxton.pydantic_ai._approval_reads import on_read, package
 
 _FIELD = "caxton_calls"
-_APPROVAL_FIELDS = ("tool_call_approved", "tool_call_metadata")
-# These read every field when they copy a context.
-_COPIERS = ("pydantic_ai", "dataclasses")
+# The approved call shares only some of these, depending on their outcomes.
+_CHOICES = (pb.ENTRY_KIND_VALUE, pb.ENTRY_KIND_SLEEP, pb.ENTRY_KIND_ANY)
 _UUID = re.compile(rb'"[0-9a-f-]{36}"')
 
 # Its arguments are not validated yet, so only an approver can have changed them.
 tool_call: ContextVar[ToolCallPart | None] = ContextVar("caxton_tool_call", default=None)
-_running: ContextVar[ToolRerun | None] = ContextVar("caxton_tool_rerun", default=None)
 
 
 class ToolRerun:
@@ -53,41 +54,61 @@ class ToolRerun:
             [self._first] = asking.values()
         # By key inside the tool: the recorded key, and a checksum of the call or 0.
         self._shared: dict[str, list[Any]] = {}
-        self._values: dict[str, str] = {}
-        # The steps and effects that have read the approval, which a later try skips.
-        self._readers: set[str] = set()
+        self._choices: dict[str, str] = {}
         self._begun: set[str] = set()
-        self._has_read = False
+        self._has_read, self._can_ask, self._notes = False, not tool.tool_call_approved, 0
+        while self._can_ask and (note := live.history.entries.get(self._next_note())):
+            self._shared, self._choices = json.loads(note.result)
+            self._notes += 1
+
+    def _next_note(self) -> str:
+        return f"caxton-read-{hashlib.sha256(self._key.encode()).hexdigest()[:16]}-{self._notes}"
 
     @contextmanager
     def trying(self) -> Iterator[None]:
-        self._has_read = False
+        self._has_read = self._notes > 0
         self._live.scope().key_of = self._key_of
-        with _running.set(self):
+        with on_read.set(self._note_read):
             yield
 
-    def note_read(self) -> None:
-        self._has_read = True
-        for key in paths(self._live.scope().prefix):
-            self._readers.add(key)
-            self._shared.pop(key.removeprefix(self._key), None)
+    def _note_read(self) -> None:
+        live, readers = self._live, []
+        scope = live.scope()
+        while scope.owner and scope.owner.key.startswith(self._key + "/"):
+            readers.append(scope.owner)
+            scope = scope.owner.scope
+        with live.lock:
+            unshared = [
+                self._shared.pop(each.key.removeprefix(self._key), None) for each in readers
+            ]
+            is_news, self._has_read = not self._has_read or any(unshared), True
+            if not (readers and self._can_ask) or live.ended.done:
+                return
+            # Another worker skips a finished step or effect, and so would not see its read.
+            exchange = live.scheduler.exchange
+            if is_news:
+                note = json.dumps([self._shared, self._choices]).encode()
+                record_unordered(exchange, self._next_note(), note)
+                self._notes += 1
+                exchange.urgent = exchange.written
+                live.scheduler.advance(scope)
+            for reader in readers:
+                reader.note = exchange.urgent
 
     def _key_of(self, key: str, kind: int, call: tuple[Any, ...]) -> str:
         """Returns the key under which an operation of the tool is recorded."""
         name, history = key.removeprefix(self._key), self._live.history
         first = None if key in history.entries else self._first
-        if call and (key in self._readers or _names_approval(call[0])):
-            self._has_read = True
-        if kind == pb.ENTRY_KIND_VALUE:
+        if kind in _CHOICES:
             key = first._shared.get(name, [key])[0] if first else key
             if not self._has_read:
-                self._values[name] = key
-        elif kind == pb.ENTRY_KIND_STEP and not self._has_read and history.settled(key):
-            self._share_inside(key)
+                self._choices[name] = key
+        elif kind == pb.ENTRY_KIND_STEP and history.settled(key):
+            self._note_skipped(key)
         elif kind in ACTING_KINDS:
             # The calls of a sub-agent do not show their prompts.
-            package = _package(getattr(call[0], "__module__", None))
-            is_own = kind == pb.ENTRY_KIND_CHILD or package != "caxton"
+            module = getattr(call[0], "__module__", None)
+            is_own = kind == pb.ENTRY_KIND_CHILD or package(module) != "caxton"
             checksum = _checksum(kind, call) if is_own and (first or not self._has_read) else None
             key = (first and first._recorded(name, checksum, self._call)) or key
             if is_own and not self._has_read:
@@ -95,13 +116,17 @@ class ToolRerun:
             self._begun.add(key)
         return key
 
-    def _share_inside(self, step: str) -> None:
+    def _note_skipped(self, step: str) -> None:
         for entry in self._live.history.begun_in(step + "/"):
+            name = entry.key.removeprefix(self._key)
             if entry.kind in ACTING_KINDS:
-                self._shared.setdefault(entry.key.removeprefix(self._key), [entry.key, 0])
                 self._begun.add(entry.key)
-            else:
-                self._share_inside(entry.key)
+                if not self._has_read:
+                    self._shared.setdefault(name, [entry.key, 0])
+            elif entry.kind not in _CHOICES:
+                self._note_skipped(entry.key)
+            elif not self._has_read:
+                self._choices[name] = entry.key
 
     def _recorded(self, name: str, checksum: int | None, call: ToolCallPart | None) -> str | None:
         key, recorded = self._shared.get(name, (self._key + name, None))
@@ -130,13 +155,18 @@ class ToolRerun:
         # A tool that has never read it knows of its approval in another way.
         if not _asks(record) or not self._has_read:
             return record
-        entries, retried = self._live.history.entries, self._last_failures()
+        retried = self._last_failures()
         shared = {name: call for name, call in self._shared.items() if call[0] not in retried}
-        # An id may be in a call's key or arguments, whereas the time must be read again.
-        for name, key in self._values.items():
-            if key in entries and _UUID.fullmatch(entries[key].result):
-                shared[name] = [key, 0]
+        kept = self._kept_choices({key for key, _ in shared.values()})
+        shared |= {name: [key, 0] for name, key in self._choices.items() if key in kept}
         return {**record, _FIELD: shared} if shared else record
+
+    def _kept_choices(self, calls: set[str]) -> set[str]:
+        """An id or a winner may have chosen a call, whereas the time must be read again."""
+        entries = list(filter(None, map(self._live.history.settled, self._choices.values())))
+        kept = {each.key for each in entries if _UUID.fullmatch(each.result)}
+        winners = calls | {each.key for each in entries if each.kind == pb.ENTRY_KIND_SLEEP}
+        return kept.union(*((each.key, each.winner) for each in entries if each.winner in winners))
 
     def _last_failures(self) -> set[str]:
         """Returns the failed calls for which no other call, beside or after them, has stood in."""
@@ -146,8 +176,13 @@ class ToolRerun:
         failed = {key for key, entry in entries.items() if entry.state == pb.EFFECT_STATE_FAILED}
         others = (entry for key, entry in entries.items() if failed.isdisjoint(paths(key)))
         latest = max((entry.outcome or math.inf for entry in others), default=0)
-        last = {key for key in failed if entries[key].origin.turn > latest}
+        last = {key for key in failed if self._turn_of(key) > latest}
         return {key for key in failed if not last.isdisjoint(paths(key))}
+
+    def _turn_of(self, key: str) -> int:
+        """The turns inside a step start at 1 again."""
+        entries = filter(None, map(self._live.history.entries.get, paths(key)))
+        return max(int(each.origin.turn) for each in entries)
 
     def restore(self, record: Any) -> Any:
         """Notes a request for approval, and returns the rest of the record."""
@@ -182,17 +217,6 @@ def warn_of_open_requests(live: Invocation) -> None:
                 )
 
 
-def _package(module: str | None) -> str:
-    return (module or "").partition(".")[0]
-
-
-def _names_approval(function: object) -> bool:
-    """Finds the read in a step or effect that another worker has finished."""
-    function = function.func if isinstance(function, partial) else function
-    names = getattr(getattr(function, "__code__", None), "co_names", ())
-    return any(name in names for name in _APPROVAL_FIELDS)
-
-
 def _checksum(kind: int, call: tuple[Any, ...]) -> int:
     """Covers the name, the small and plain arguments, and the scalars that a closure reads."""
     if kind == pb.ENTRY_KIND_CHILD:
@@ -207,27 +231,3 @@ def _checksum(kind: int, call: tuple[Any, ...]) -> int:
         values += _captured(function) if isinstance(function, FunctionType) else ()
         return zlib.crc32(ascii([_digest((None, each)) for each in values]).encode())
     return 0
-
-
-class _ApprovalField:
-    """Notes that a tool has read a field of its context which an approval changes."""
-
-    def __init__(self, name: str) -> None:
-        self._name, self._default = name, getattr(RunContext, name)
-
-    def __get__(self, context: object, _: object = None) -> object:
-        if context is None:
-            return self._default
-        if rerun := _running.get():
-            # The SDK's own frames only pass a read on, as when it watches a thread's use of deps.
-            callers = (_package(each.f_globals.get("__name__")) for each, _ in walk_stack(None))
-            if next((each for each in callers if each != "caxton"), "") not in _COPIERS:
-                rerun.note_read()
-        return vars(context).get(self._name, self._default)
-
-    def __set__(self, context: object, value: object) -> None:
-        vars(context)[self._name] = value
-
-
-for _name in _APPROVAL_FIELDS:
-    setattr(RunContext, _name, _ApprovalField(_name))
