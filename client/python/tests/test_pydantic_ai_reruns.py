@@ -26,7 +26,7 @@ from pydantic_ai.models.function import FunctionModel
 from test_pydantic_ai import durable, replayed, scripted
 
 from caxton import current_run
-from caxton.errors import EffectFailed, RunFailed
+from caxton.errors import EffectFailed, RetryAfter, RunFailed
 from caxton.pydantic_ai import CaxtonDurability
 
 
@@ -208,6 +208,82 @@ def test_a_worker_stops_during_the_first_call(app, inside):
         handle.answer_sync(handle.question_sync().key, "yes")
         assert handle.result_sync() == "paid"
     assert calls == ([False] if inside == "an effect" else [False, True])
+
+
+def test_a_deadline_that_has_also_lost_a_race_starts_again(app):
+    async def pay(context: RunContext) -> str:
+        run = current_run()
+        deadline = await run.start_sleep("deadline", 1)
+        if await run.any("first", await run.start_step("quote", int), deadline) is deadline:
+            return "no quote in time"
+        await run.any("second", await run.start_signal("coupon"), deadline)
+        require(context)
+        return "paid"
+
+    assert approved(app, pay) == "paid"
+
+
+def test_a_retried_step_finds_the_reads_of_its_first_try(app):
+    tries = []
+
+    async def pay(context: RunContext) -> str:
+        return await current_run().effect("charge", lambda _: str(context.tool_call_approved))
+
+    async def converse():
+        tries.append((await agent.run("go")).output)
+        if len(tries) == 1:
+            raise ConnectionError
+        return tries[-1]
+
+    agent = durable(scripted([], ("pay",)), pay)
+
+    @app.task
+    async def ask(run) -> str:
+        return await run.step("converse", converse)
+
+    with app.worker():
+        assert (ask.submit_sync().result_sync(), tries) == ("False", ["False"] * 2)
+
+
+def test_the_notes_of_many_reads_grow_linearly(app):
+    count, begun = 40, []
+
+    async def pay(context: RunContext) -> str:
+        async def check(call):
+            begun.append(call)
+            await asyncio.to_thread(until, lambda: len(begun) == count)
+            return context.tool_call_approved
+
+        await asyncio.gather(*(current_run().effect(f"check-{n}", check) for n in range(count)))
+        return "checked"
+
+    ask = replayed(app, durable(scripted([], ("pay",)), pay))
+    with app.worker():
+        (handle := ask.submit_sync("go")).result_sync()
+    notes = [each.result for each in handle.history_sync() if each.key.startswith("caxton-read-")]
+    assert len(notes) == count
+    assert sum(map(len, notes)) < 150 * count
+
+
+def test_a_read_after_the_attempt_has_ended_is_recorded(app):
+    sent, passes = [], []
+
+    async def pay(context: RunContext) -> str:
+        run = current_run()
+
+        async def send(call):
+            if not sent:
+                run._live.scheduler.fail(RetryAfter(0, "the worker stops", charged=False))
+            sent.append(context.tool_call_approved)
+
+        passes.append(run._live)
+        await run.effect("send", send)
+        await run.sleep("pause", 0.01)
+        require(context)
+        return "paid"
+
+    assert (approved(app, pay), sent) == ("paid", [False, True])
+    assert passes[0] is not passes[1]
 
 
 def test_an_id_is_kept_but_the_time_is_read_again(app):

@@ -85,7 +85,7 @@ async def write(live: Invocation, operation: Operation, item: Message) -> Messag
     if not item.HasField("end"):
         item.origin.CopyFrom(operation.origin)
     if operation.note:
-        await operation.note.wait_or(live.ended)
+        await operation.note.wait_or(live.scheduler.closed)
     live.scheduler.hold(1)
     operation.is_writing = True
     try:

@@ -1,10 +1,17 @@
-"""Reports when a tool's code reads a field of its context that an approval changes."""
+"""Reports and records when a tool's code reads a field of its context that an approval changes."""
 
+import hashlib
+import json
 from collections.abc import Callable
 from contextvars import ContextVar
 from traceback import walk_stack
 
 from pydantic_ai import RunContext
+
+from caxton._engine.invocation import Invocation
+from caxton._engine.markers import record_unordered
+from caxton._engine.scope import Operation
+from caxton._runtime import Promise
 
 # These read every field when they copy a context.
 _COPIERS = ("pydantic_ai", "dataclasses")
@@ -14,6 +21,44 @@ on_read: ContextVar[Callable[[], None] | None] = ContextVar("caxton_approval_rea
 
 def package(module: str | None) -> str:
     return (module or "").partition(".")[0]
+
+
+class NestedReads:
+    """Notes for another worker, which skips a finished step or effect and so misses its read."""
+
+    def __init__(self, live: Invocation, tool: str) -> None:
+        self._live, self._tool = live, tool
+        self._written: Promise[None] | None = None
+        # The history lacks the contents of the notes that this invocation has written.
+        self.notes: list[bytes] = vars(live).setdefault("approval_reads", {}).get(tool, [])
+        while entry := live.history.entries.get(self._next_key()):
+            self.notes.append(entry.result)
+
+    def _next_key(self) -> str:
+        digest = hashlib.sha256(self._tool.encode()).hexdigest()[:16]
+        return f"caxton-read-{digest}-{len(self.notes)}"
+
+    def readers(self) -> list[Operation]:
+        """Returns the tool's steps and effects that enclose the calling code."""
+        readers, scope = [], self._live.scope()
+        while scope.owner and scope.owner.key.startswith(self._tool + "/"):
+            readers.append(scope.owner)
+            scope = scope.owner.scope
+        return readers
+
+    def add(self, note: object) -> None:
+        scheduler = self._live.scheduler
+        if self._live.journal.older_cluster or scheduler.closed.done:
+            return
+        record_unordered(scheduler.exchange, self._next_key(), data := json.dumps(note).encode())
+        self.notes.append(data)
+        vars(self._live)["approval_reads"][self._tool] = self.notes
+        self._written = scheduler.exchange.urgent = scheduler.exchange.written
+        scheduler.advance()
+
+    def delay_outcomes(self, readers: list[Operation]) -> None:
+        for reader in readers:
+            reader.note = self._written
 
 
 class _ApprovalField:

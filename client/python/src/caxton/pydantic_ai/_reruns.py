@@ -6,7 +6,6 @@ before it read whether it was approved cannot depend on the approval, so both ca
 
 from __future__ import annotations
 
-import hashlib
 import json
 import math
 import re
@@ -15,6 +14,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from contextvars import ContextVar
 from functools import partial
+from itertools import chain
 from types import FunctionType
 from typing import Any
 
@@ -24,12 +24,11 @@ from caxton._engine.arguments import _captured, _digest
 from caxton._engine.divergence import ACTING_KINDS
 from caxton._engine.invocation import Invocation
 from caxton._engine.keys import paths
-from caxton._engine.markers import record_unordered
 from caxton._envelopes import identity
 from caxton._log import log
 from caxton._protocol import pb
 from caxton.errors import FinalFailure
-from caxton.pydantic_ai._approval_reads import on_read, package
+from caxton.pydantic_ai._approval_reads import NestedReads, on_read, package
 
 _FIELD = "caxton_calls"
 # The approved call shares only some of these, depending on their outcomes.
@@ -56,54 +55,42 @@ class ToolRerun:
         self._shared: dict[str, list[Any]] = {}
         self._choices: dict[str, str] = {}
         self._begun: set[str] = set()
-        self._has_read, self._can_ask, self._notes = False, not tool.tool_call_approved, 0
-        while self._can_ask and (note := live.history.entries.get(self._next_note())):
-            self._shared, self._choices = json.loads(note.result)
-            self._notes += 1
-
-    def _next_note(self) -> str:
-        return f"caxton-read-{hashlib.sha256(self._key.encode()).hexdigest()[:16]}-{self._notes}"
+        self._has_read, self._can_ask = False, not tool.tool_call_approved
+        self._reads = NestedReads(live, key)
+        if self._can_ask and self._reads.notes:
+            (self._shared, self._choices), *later = map(json.loads, self._reads.notes)
+            for name in chain.from_iterable(later):
+                self._shared.pop(name, None)
 
     @contextmanager
     def trying(self) -> Iterator[None]:
-        self._has_read = self._notes > 0
+        self._has_read = bool(self._reads.notes)
         self._live.scope().key_of = self._key_of
         with on_read.set(self._note_read):
             yield
 
     def _note_read(self) -> None:
-        live, readers = self._live, []
-        scope = live.scope()
-        while scope.owner and scope.owner.key.startswith(self._key + "/"):
-            readers.append(scope.owner)
-            scope = scope.owner.scope
-        with live.lock:
-            unshared = [
-                self._shared.pop(each.key.removeprefix(self._key), None) for each in readers
-            ]
-            is_news, self._has_read = not self._has_read or any(unshared), True
-            if not (readers and self._can_ask) or live.ended.done:
-                return
-            # Another worker skips a finished step or effect, and so would not see its read.
-            exchange = live.scheduler.exchange
-            if is_news:
-                note = json.dumps([self._shared, self._choices]).encode()
-                record_unordered(exchange, self._next_note(), note)
-                self._notes += 1
-                exchange.urgent = exchange.written
-                live.scheduler.advance(scope)
-            for reader in readers:
-                reader.note = exchange.urgent
+        readers = self._reads.readers()
+        with self._live.lock:
+            names = (each.key.removeprefix(self._key) for each in readers)
+            unshared = [name for name in names if self._shared.pop(name, None)]
+            if readers and self._can_ask and (unshared or not self._has_read):
+                self._reads.add(unshared if self._reads.notes else [self._shared, self._choices])
+            self._has_read = True
+            self._reads.delay_outcomes(readers)
 
     def _key_of(self, key: str, kind: int, call: tuple[Any, ...]) -> str:
         """Returns the key under which an operation of the tool is recorded."""
         name, history = key.removeprefix(self._key), self._live.history
         first = None if key in history.entries else self._first
+        if (done := history.settled(key)) and not (done.origin.turn or done.origin.repaired):
+            # A release or an older cluster has not recorded whether the skipped code read it.
+            self._has_read = True
         if kind in _CHOICES:
             key = first._shared.get(name, [key])[0] if first else key
             if not self._has_read:
                 self._choices[name] = key
-        elif kind == pb.ENTRY_KIND_STEP and history.settled(key):
+        elif kind == pb.ENTRY_KIND_STEP and done:
             self._note_skipped(key)
         elif kind in ACTING_KINDS:
             # The calls of a sub-agent do not show their prompts.
@@ -165,8 +152,14 @@ class ToolRerun:
         """An id or a winner may have chosen a call, whereas the time must be read again."""
         entries = list(filter(None, map(self._live.history.settled, self._choices.values())))
         kept = {each.key for each in entries if _UUID.fullmatch(each.result)}
-        winners = calls | {each.key for each in entries if each.kind == pb.ENTRY_KIND_SLEEP}
-        return kept.union(*((each.key, each.winner) for each in entries if each.winner in winners))
+        sleeps = {each.key for each in entries if each.kind == pb.ENTRY_KIND_SLEEP}
+        races = [each for each in entries if each.kind == pb.ENTRY_KIND_ANY]
+        # An expired sleep would win every race that is run again.
+        winners = calls | sleeps
+        while again := [each for each in races if each.winner not in winners]:
+            races = [each for each in races if each.winner in winners]
+            winners -= {key for each in again for key in each.members if key in sleeps}
+        return kept.union(*((each.key, each.winner) for each in races))
 
     def _last_failures(self) -> set[str]:
         """Returns the failed calls for which no other call, beside or after them, has stood in."""
