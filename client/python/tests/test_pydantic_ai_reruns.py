@@ -26,7 +26,10 @@ from pydantic_ai.models.function import FunctionModel
 from test_pydantic_ai import durable, replayed, scripted
 
 from caxton import current_run
+from caxton._protocol import pb
+from caxton._runtime import run_sync
 from caxton.errors import EffectFailed, RetryAfter, RunFailed
+from caxton.handle import Handle
 from caxton.pydantic_ai import CaxtonDurability
 
 
@@ -221,6 +224,91 @@ def test_a_deadline_that_has_also_lost_a_race_starts_again(app):
         return "paid"
 
     assert approved(app, pay) == "paid"
+
+
+def test_a_failed_loser_that_is_made_again_can_win(app):
+    calls, lost = [], threading.Event()
+
+    def quote(call):
+        calls.append(call)
+        if len(calls) == 1:
+            lost.wait()
+            raise ValueError("down")
+        return "quoted"
+
+    async def pay(context: RunContext) -> str:
+        run, outcome = current_run(), "timeout"
+        quoted = await run.start_effect("quote", quote)
+        winner = await run.any(
+            "race", quoted, await run.start_sleep("t", 60 if lost.is_set() else 0.01)
+        )
+        lost.set()
+        with suppress(EffectFailed):
+            price = await quoted.result()
+            outcome = price if winner is quoted else outcome
+        require(context)
+        return outcome
+
+    assert (approved(app, pay), len(calls)) == ("quoted", 2)
+
+
+@pytest.mark.parametrize("is_early", [True, False])
+def test_an_unfinished_step_keeps_the_calls_that_preceded_the_read(app, is_early):
+    calls, passes = [], []
+
+    async def pay(context: RunContext) -> str:
+        run, has_read, has_paid = current_run(), asyncio.Event(), asyncio.Event()
+        passes.append(run)
+
+        async def work():
+            if len(passes) == 2:
+                await asyncio.Event().wait()
+            if not is_early:
+                await has_read.wait()
+            await run.effect("deposit", lambda _: calls.append(1))
+            has_paid.set()
+            if len(passes) == 1:
+                await run.signal("never")
+
+        job = await run.start_step("outer", partial(run.step, "inner", work))
+        if len(passes) == 1 and is_early:
+            await has_paid.wait()
+        await run.any("race", job, await run.start_sleep("limit", 0.01))
+        is_approved = context.tool_call_approved
+        has_read.set()
+        if len(passes) == 1:
+            await has_paid.wait()
+            raise run._live.fail(RetryAfter(0, "the worker stops", charged=False))
+        if not is_approved:
+            raise ApprovalRequired
+        await job.result()
+        return "paid"
+
+    assert (approved(app, pay), len(calls)) == ("paid", 1 if is_early else 2)
+
+
+def test_a_fork_from_a_step_forgets_its_read(app):
+    paid = []
+
+    async def pay(context: RunContext) -> str:
+        async def prepare():
+            id = (await current_run().uuid("id")).hex[:8]
+            await current_run().effect(f"deposit-{id}", lambda _: paid.append(id))
+            return context.tool_call_approved
+
+        await current_run().step("prepare", prepare)
+        require(context)
+        return "paid"
+
+    options = {"timeout": 0.1, "default": "yes"}
+    ask = replayed(app, durable(scripted([], ("pay",)), pay, approval_options=options))
+    with app.worker():
+        (handle := ask.submit_sync("go")).result_sync()
+        key = next(each.key for each in handle.history_sync() if each.key.endswith("/prepare"))
+        request = pb.ForkRunRequest(task_id=handle.id, from_key=key, payload=b'"go"')
+        fork = run_sync(app.client._transport.call("ForkRun", request))
+        assert Handle(app.client, fork.task_id, str).result_sync() == "paid"
+    assert len(paid) == len(set(paid)) == 2
 
 
 def test_a_retried_step_finds_the_reads_of_its_first_try(app):

@@ -4,7 +4,9 @@ import hashlib
 import json
 from collections.abc import Callable
 from contextvars import ContextVar
+from copy import deepcopy
 from traceback import walk_stack
+from typing import Any
 
 from pydantic_ai import RunContext
 
@@ -24,19 +26,31 @@ def package(module: str | None) -> str:
 
 
 class NestedReads:
-    """Notes for another worker, which skips a finished step or effect and so misses its read."""
+    """Notes for another worker, which skips finished steps and effects, and repeats the others."""
 
     def __init__(self, live: Invocation, tool: str) -> None:
         self._live, self._tool = live, tool
         self._written: Promise[None] | None = None
-        # The history lacks the contents of the notes that this invocation has written.
-        self.notes: list[bytes] = vars(live).setdefault("approval_reads", {}).get(tool, [])
+        self._count = 0
+        # The tool's candidates at its first read, and the calls that have read it since.
+        self.first: list[Any] | None = None
+        self.unshared: list[str] = []
         while entry := live.history.entries.get(self._next_key()):
-            self.notes.append(entry.result)
+            self._count += 1
+            if isinstance(note := json.loads(entry.result), list):
+                self.unshared += note
+            elif note["witness"] in live.history.entries:
+                self.first, self.unshared = note["candidates"], []
+
+    @classmethod
+    def of(cls, live: Invocation, tool: str) -> NestedReads:
+        """The history lacks the contents of the notes that this invocation has written."""
+        known: NestedReads | None = vars(live).setdefault("approval_reads", {}).get(tool)
+        return known or cls(live, tool)
 
     def _next_key(self) -> str:
         digest = hashlib.sha256(self._tool.encode()).hexdigest()[:16]
-        return f"caxton-read-{digest}-{len(self.notes)}"
+        return f"caxton-read-{digest}-{self._count}"
 
     def readers(self) -> list[Operation]:
         """Returns the tool's steps and effects that enclose the calling code."""
@@ -46,15 +60,25 @@ class NestedReads:
             scope = scope.owner.scope
         return readers
 
-    def add(self, note: object) -> None:
+    def add(self, step: str, candidates: list[Any], unshared: list[str]) -> None:
+        if self.first:
+            self.unshared += unshared
+            notes: dict[str, object] = {self._next_key(): unshared}
+        else:
+            # A fork from a step drops only the entries inside it, and must ignore its read.
+            self.first, witness = deepcopy(candidates), f"{step}/caxton-read-{self._count}"
+            notes = {
+                witness: True,
+                self._next_key(): {"witness": witness, "candidates": candidates},
+            }
+        vars(self._live)["approval_reads"][self._tool] = self
         scheduler = self._live.scheduler
-        if self._live.journal.older_cluster or scheduler.closed.done:
-            return
-        record_unordered(scheduler.exchange, self._next_key(), data := json.dumps(note).encode())
-        self.notes.append(data)
-        vars(self._live)["approval_reads"][self._tool] = self.notes
-        self._written = scheduler.exchange.urgent = scheduler.exchange.written
-        scheduler.advance()
+        if not (self._live.journal.older_cluster or scheduler.closed.done):
+            for key, note in notes.items():
+                record_unordered(scheduler.exchange, key, json.dumps(note).encode())
+            self._count += 1
+            self._written = scheduler.exchange.urgent = scheduler.exchange.written
+            scheduler.advance()
 
     def delay_outcomes(self, readers: list[Operation]) -> None:
         for reader in readers:

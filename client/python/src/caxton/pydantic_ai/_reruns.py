@@ -6,7 +6,6 @@ before it read whether it was approved cannot depend on the approval, so both ca
 
 from __future__ import annotations
 
-import json
 import math
 import re
 import zlib
@@ -14,7 +13,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from contextvars import ContextVar
 from functools import partial
-from itertools import chain
+from itertools import filterfalse
 from types import FunctionType
 from typing import Any
 
@@ -26,7 +25,7 @@ from caxton._engine.invocation import Invocation
 from caxton._engine.keys import paths
 from caxton._envelopes import identity
 from caxton._log import log
-from caxton._protocol import pb
+from caxton._protocol import Message, pb
 from caxton.errors import FinalFailure
 from caxton.pydantic_ai._approval_reads import NestedReads, on_read, package
 
@@ -55,27 +54,37 @@ class ToolRerun:
         self._shared: dict[str, list[Any]] = {}
         self._choices: dict[str, str] = {}
         self._begun: set[str] = set()
+        self._steps: list[str] = []
+        self._is_resumed = key in live.history.entries
         self._has_read, self._can_ask = False, not tool.tool_call_approved
-        self._reads = NestedReads(live, key)
-        if self._can_ask and self._reads.notes:
-            (self._shared, self._choices), *later = map(json.loads, self._reads.notes)
-            for name in chain.from_iterable(later):
+        self._reads = NestedReads.of(live, key)
+        if self._reads.first:
+            self._shared, self._choices = map(dict, self._reads.first)
+            for name in self._reads.unshared:
                 self._shared.pop(name, None)
 
     @contextmanager
     def trying(self) -> Iterator[None]:
-        self._has_read = bool(self._reads.notes)
+        self._has_read = bool(self._reads.first)
         self._live.scope().key_of = self._key_of
         with on_read.set(self._note_read):
             yield
 
     def _note_read(self) -> None:
-        readers = self._reads.readers()
+        readers, history = self._reads.readers(), self._live.history
         with self._live.lock:
+            running = () if self._has_read else tuple(filterfalse(history.settled, self._steps))
+            if running and self._is_resumed:
+                # A step that starts again may not yet have reached its calls of the last pass.
+                inside = tuple(step + "/" for step in running)
+                for entry in history.entries.values():
+                    if entry.key.startswith(inside) and entry.origin.turn:
+                        self._note_recorded(entry)
             names = (each.key.removeprefix(self._key) for each in readers)
             unshared = [name for name in names if self._shared.pop(name, None)]
-            if readers and self._can_ask and (unshared or not self._has_read):
-                self._reads.add(unshared if self._reads.notes else [self._shared, self._choices])
+            if self._can_ask and (unshared or running or (readers and not self._has_read)):
+                step = readers[-1].key if readers else running[0]
+                self._reads.add(step, [self._shared, self._choices], unshared)
             self._has_read = True
             self._reads.delay_outcomes(readers)
 
@@ -92,6 +101,8 @@ class ToolRerun:
                 self._choices[name] = key
         elif kind == pb.ENTRY_KIND_STEP and done:
             self._note_skipped(key)
+        elif kind == pb.ENTRY_KIND_STEP:
+            self._steps.append(key)
         elif kind in ACTING_KINDS:
             # The calls of a sub-agent do not show their prompts.
             module = getattr(call[0], "__module__", None)
@@ -105,15 +116,19 @@ class ToolRerun:
 
     def _note_skipped(self, step: str) -> None:
         for entry in self._live.history.begun_in(step + "/"):
-            name = entry.key.removeprefix(self._key)
-            if entry.kind in ACTING_KINDS:
-                self._begun.add(entry.key)
-                if not self._has_read:
-                    self._shared.setdefault(name, [entry.key, 0])
-            elif entry.kind not in _CHOICES:
+            if entry.kind == pb.ENTRY_KIND_STEP:
                 self._note_skipped(entry.key)
-            elif not self._has_read:
-                self._choices[name] = entry.key
+            else:
+                self._note_recorded(entry)
+
+    def _note_recorded(self, entry: Message) -> None:
+        name = entry.key.removeprefix(self._key)
+        if entry.kind in ACTING_KINDS:
+            self._begun.add(entry.key)
+            if not self._has_read:
+                self._shared.setdefault(name, [entry.key, 0])
+        elif entry.kind in _CHOICES and not self._has_read:
+            self._choices[name] = entry.key
 
     def _recorded(self, name: str, checksum: int | None, call: ToolCallPart | None) -> str | None:
         key, recorded = self._shared.get(name, (self._key + name, None))
@@ -144,21 +159,26 @@ class ToolRerun:
             return record
         retried = self._last_failures()
         shared = {name: call for name, call in self._shared.items() if call[0] not in retried}
-        kept = self._kept_choices({key for key, _ in shared.values()})
+        first_retry = min(map(self._turn_of, retried), default=math.inf)
+        kept = self._kept_choices({key for key, _ in shared.values()}, first_retry)
         shared |= {name: [key, 0] for name, key in self._choices.items() if key in kept}
         return {**record, _FIELD: shared} if shared else record
 
-    def _kept_choices(self, calls: set[str]) -> set[str]:
+    def _kept_choices(self, calls: set[str], first_retry: float) -> set[str]:
         """An id or a winner may have chosen a call, whereas the time must be read again."""
         entries = list(filter(None, map(self._live.history.settled, self._choices.values())))
         kept = {each.key for each in entries if _UUID.fullmatch(each.result)}
         sleeps = {each.key for each in entries if each.kind == pb.ENTRY_KIND_SLEEP}
         races = [each for each in entries if each.kind == pb.ENTRY_KIND_ANY]
-        # An expired sleep would win every race that is run again.
+        # A call that is made again may win, and an expired sleep would win any race that is rerun.
         winners = calls | sleeps
-        while again := [each for each in races if each.winner not in winners]:
-            races = [each for each in races if each.winner in winners]
-            winners -= {key for each in again for key in each.members if key in sleeps}
+        while again := {
+            each.key: each.members
+            for each in races
+            if each.winner not in winners or each.outcome >= first_retry
+        }:
+            races = [each for each in races if each.key not in again]
+            winners -= sleeps & set().union(*again.values())
         return kept.union(*((each.key, each.winner) for each in races))
 
     def _last_failures(self) -> set[str]:
