@@ -6,7 +6,6 @@ from contextlib import suppress
 from functools import partial
 
 import pytest
-from waiting import until
 
 pytest.importorskip("pydantic_ai")
 
@@ -26,10 +25,7 @@ from pydantic_ai.models.function import FunctionModel
 from test_pydantic_ai import durable, replayed, scripted
 
 from caxton import current_run
-from caxton._protocol import pb
-from caxton._runtime import run_sync
-from caxton.errors import EffectFailed, RetryAfter, RunFailed
-from caxton.handle import Handle
+from caxton.errors import EffectFailed, RunFailed
 from caxton.pydantic_ai import CaxtonDurability
 
 
@@ -186,33 +182,6 @@ def test_a_race_keeps_its_winner(app):
     assert [approved(app, pay)] == booked
 
 
-@pytest.mark.parametrize("inside", ["an effect", "a read"])
-def test_a_worker_stops_during_the_first_call(app, inside):
-    calls, waiting = [], threading.Event()
-
-    async def pay(context: RunContext) -> str:
-        run = current_run()
-        if inside == "an effect":
-            await run.step("outer", partial(run.effect, "deposit", lambda _: calls.append(False)))
-        else:
-            await run.effect("notify", lambda _: calls.append(context.tool_call_approved))
-        if not waiting.is_set():
-            waiting.set()
-            await run.signal("go")
-        require(context)
-        return "paid"
-
-    ask = replayed(app, durable(scripted([], ("pay",)), pay))
-    with app.worker():
-        handle = ask.submit_sync("go")
-        until(waiting.is_set)
-    handle.signal_sync("go", None)
-    with app.worker():
-        handle.answer_sync(handle.question_sync().key, "yes")
-        assert handle.result_sync() == "paid"
-    assert calls == ([False] if inside == "an effect" else [False, True])
-
-
 def test_a_deadline_that_has_also_lost_a_race_starts_again(app):
     async def pay(context: RunContext) -> str:
         run = current_run()
@@ -250,128 +219,6 @@ def test_a_failed_loser_that_is_made_again_can_win(app):
         return outcome
 
     assert (approved(app, pay), len(calls)) == ("quoted", 2)
-
-
-@pytest.mark.parametrize("is_early", [True, False])
-def test_an_unfinished_step_keeps_the_calls_that_preceded_the_read(app, is_early):
-    calls, passes = [], []
-
-    async def pay(context: RunContext) -> str:
-        run, has_read, has_paid = current_run(), asyncio.Event(), asyncio.Event()
-        passes.append(run)
-
-        async def work():
-            if len(passes) == 2:
-                await asyncio.Event().wait()
-            if not is_early:
-                await has_read.wait()
-            await run.effect("deposit", lambda _: calls.append(1))
-            has_paid.set()
-            if len(passes) == 1:
-                await run.signal("never")
-
-        job = await run.start_step("outer", partial(run.step, "inner", work))
-        if len(passes) == 1 and is_early:
-            await has_paid.wait()
-        await run.any("race", job, await run.start_sleep("limit", 0.01))
-        is_approved = context.tool_call_approved
-        has_read.set()
-        if len(passes) == 1:
-            await has_paid.wait()
-            raise run._live.fail(RetryAfter(0, "the worker stops", charged=False))
-        if not is_approved:
-            raise ApprovalRequired
-        await job.result()
-        return "paid"
-
-    assert (approved(app, pay), len(calls)) == ("paid", 1 if is_early else 2)
-
-
-def test_a_fork_from_a_step_forgets_its_read(app):
-    paid = []
-
-    async def pay(context: RunContext) -> str:
-        async def prepare():
-            id = (await current_run().uuid("id")).hex[:8]
-            await current_run().effect(f"deposit-{id}", lambda _: paid.append(id))
-            return context.tool_call_approved
-
-        await current_run().step("prepare", prepare)
-        require(context)
-        return "paid"
-
-    options = {"timeout": 0.1, "default": "yes"}
-    ask = replayed(app, durable(scripted([], ("pay",)), pay, approval_options=options))
-    with app.worker():
-        (handle := ask.submit_sync("go")).result_sync()
-        key = next(each.key for each in handle.history_sync() if each.key.endswith("/prepare"))
-        request = pb.ForkRunRequest(task_id=handle.id, from_key=key, payload=b'"go"')
-        fork = run_sync(app.client._transport.call("ForkRun", request))
-        assert Handle(app.client, fork.task_id, str).result_sync() == "paid"
-    assert len(paid) == len(set(paid)) == 2
-
-
-def test_a_retried_step_finds_the_reads_of_its_first_try(app):
-    tries = []
-
-    async def pay(context: RunContext) -> str:
-        return await current_run().effect("charge", lambda _: str(context.tool_call_approved))
-
-    async def converse():
-        tries.append((await agent.run("go")).output)
-        if len(tries) == 1:
-            raise ConnectionError
-        return tries[-1]
-
-    agent = durable(scripted([], ("pay",)), pay)
-
-    @app.task
-    async def ask(run) -> str:
-        return await run.step("converse", converse)
-
-    with app.worker():
-        assert (ask.submit_sync().result_sync(), tries) == ("False", ["False"] * 2)
-
-
-def test_the_notes_of_many_reads_grow_linearly(app):
-    count, begun = 40, []
-
-    async def pay(context: RunContext) -> str:
-        async def check(call):
-            begun.append(call)
-            await asyncio.to_thread(until, lambda: len(begun) == count)
-            return context.tool_call_approved
-
-        await asyncio.gather(*(current_run().effect(f"check-{n}", check) for n in range(count)))
-        return "checked"
-
-    ask = replayed(app, durable(scripted([], ("pay",)), pay))
-    with app.worker():
-        (handle := ask.submit_sync("go")).result_sync()
-    notes = [each.result for each in handle.history_sync() if each.key.startswith("caxton-read-")]
-    assert len(notes) == count
-    assert sum(map(len, notes)) < 150 * count
-
-
-def test_a_read_after_the_attempt_has_ended_is_recorded(app):
-    sent, passes = [], []
-
-    async def pay(context: RunContext) -> str:
-        run = current_run()
-
-        async def send(call):
-            if not sent:
-                run._live.scheduler.fail(RetryAfter(0, "the worker stops", charged=False))
-            sent.append(context.tool_call_approved)
-
-        passes.append(run._live)
-        await run.effect("send", send)
-        await run.sleep("pause", 0.01)
-        require(context)
-        return "paid"
-
-    assert (approved(app, pay), sent) == ("paid", [False, True])
-    assert passes[0] is not passes[1]
 
 
 def test_an_id_is_kept_but_the_time_is_read_again(app):

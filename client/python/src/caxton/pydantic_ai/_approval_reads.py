@@ -2,7 +2,7 @@
 
 import hashlib
 import json
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from contextvars import ContextVar
 from copy import deepcopy
 from traceback import walk_stack
@@ -35,12 +35,16 @@ class NestedReads:
         # The tool's candidates at its first read, and the calls that have read it since.
         self.first: list[Any] | None = None
         self.unshared: list[str] = []
+        # Those candidates, if the run is a fork that repeats a step which was then running.
+        self.before_fork: dict[str, Any] | None = None
         while entry := live.history.entries.get(self._next_key()):
             self._count += 1
             if isinstance(note := json.loads(entry.result), list):
                 self.unshared += note
-            elif note["witness"] in live.history.entries:
-                self.first, self.unshared = note["candidates"], []
+            elif all(key in live.history.entries for key in note["witnesses"]):
+                self.first, self.unshared, self.before_fork = note["candidates"], [], None
+            else:
+                self.first, self.before_fork = None, note["candidates"][0]
 
     @classmethod
     def of(cls, live: Invocation, tool: str) -> NestedReads:
@@ -60,17 +64,15 @@ class NestedReads:
             scope = scope.owner.scope
         return readers
 
-    def add(self, step: str, candidates: list[Any], unshared: list[str]) -> None:
+    def add(self, steps: Iterable[str], candidates: list[Any], unshared: list[str]) -> None:
         if self.first:
             self.unshared += unshared
             notes: dict[str, object] = {self._next_key(): unshared}
         else:
             # A fork from a step drops only the entries inside it, and must ignore its read.
-            self.first, witness = deepcopy(candidates), f"{step}/caxton-read-{self._count}"
-            notes = {
-                witness: True,
-                self._next_key(): {"witness": witness, "candidates": candidates},
-            }
+            notes = {f"{step}/caxton-read-{self._count}": True for step in steps}
+            notes[self._next_key()] = {"witnesses": list(notes), "candidates": candidates}
+            self.first = deepcopy(candidates)
         vars(self._live)["approval_reads"][self._tool] = self
         scheduler = self._live.scheduler
         if not (self._live.journal.older_cluster or scheduler.closed.done):

@@ -62,6 +62,11 @@ class ToolRerun:
             self._shared, self._choices = map(dict, self._reads.first)
             for name in self._reads.unshared:
                 self._shared.pop(name, None)
+        # The calls that a fork has inherited from after the original's read.
+        self._late: set[str] = set()
+        if (early := self._reads.before_fork) is not None:
+            self._late = live.history.entries.keys() - {key + name for name in early}
+            self._late.update(key + name for name in self._reads.unshared)
 
     @contextmanager
     def trying(self) -> Iterator[None]:
@@ -83,8 +88,7 @@ class ToolRerun:
             names = (each.key.removeprefix(self._key) for each in readers)
             unshared = [name for name in names if self._shared.pop(name, None)]
             if self._can_ask and (unshared or running or (readers and not self._has_read)):
-                step = readers[-1].key if readers else running[0]
-                self._reads.add(step, [self._shared, self._choices], unshared)
+                self._reads.add(running, [self._shared, self._choices], unshared)
             self._has_read = True
             self._reads.delay_outcomes(readers)
 
@@ -109,7 +113,7 @@ class ToolRerun:
             is_own = kind == pb.ENTRY_KIND_CHILD or package(module) != "caxton"
             checksum = _checksum(kind, call) if is_own and (first or not self._has_read) else None
             key = (first and first._recorded(name, checksum, self._call)) or key
-            if is_own and not self._has_read:
+            if is_own and not self._has_read and key not in self._late:
                 self._shared[name] = [key, checksum]
             self._begun.add(key)
         return key
@@ -125,7 +129,7 @@ class ToolRerun:
         name = entry.key.removeprefix(self._key)
         if entry.kind in ACTING_KINDS:
             self._begun.add(entry.key)
-            if not self._has_read:
+            if not self._has_read and entry.key not in self._late:
                 self._shared.setdefault(name, [entry.key, 0])
         elif entry.kind in _CHOICES and not self._has_read:
             self._choices[name] = entry.key
