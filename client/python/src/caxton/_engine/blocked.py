@@ -21,7 +21,7 @@ _THREAD_WAITS = {
     ("caxton._runtime.threads", "_serve", "get"),
 }
 _PAUSES = ("sleep", "select", "poll")
-# A thread that uses no CPU time for this long is blocked.
+# A thread that neither gets nor waits for CPU time for this long is blocked.
 _STILL_SECONDS = 0.1
 _CPU_SECONDS_MAX = 0.25
 _OVERTIME_SECONDS_MAX = 10
@@ -61,11 +61,15 @@ class ThreadWatch:
         clock, now = self._clock, time.monotonic()
         if clock is None or now > self._until + _OVERTIME_SECONDS_MAX:
             return False
+        is_starved = False
+        if now - self._moved >= _STILL_SECONDS:
+            with contextlib.suppress(OSError):
+                is_starved = self._is_runnable()
         try:
             cpu = time.clock_gettime(clock)
         except OSError:
             return False
-        if cpu != self._cpu:
+        if cpu != self._cpu or is_starved:
             self._cpu, self._moved = cpu, now
         return now - self._moved < _STILL_SECONDS and cpu - self._first_cpu < _CPU_SECONDS_MAX
 
