@@ -219,4 +219,5 @@ def _has_lock(program):
     # After a resume, a call that is tried again can hold the permit that a recorded branch needs.
     limiters = ("semaphore", "pool") if "unhandled" in program else ()
     nodes = (node for _, run in runs(program, "") for _, node, _ in walk(run))
-    return any("lock" in node or node["op"] in limiters for node in nodes)
+    # A shared semaphore makes a run wait for the calls of other runs.
+    return any({"lock", "shared"} & node.keys() or node["op"] in limiters for node in nodes)
