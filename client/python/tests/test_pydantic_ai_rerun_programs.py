@@ -17,10 +17,18 @@ from test_pydantic_ai import durable, replayed, scripted
 from test_pydantic_ai_reruns import require
 
 from caxton import current_run
+from caxton._protocol import pb
+from caxton._runtime import run_sync
 from caxton.errors import EffectFailed
+from caxton.handle import Handle
 
 KINDS = ["effect", "id", "fallback", "timeout", "failed winner", "step", "step"]
 READS = ["read", "read in an effect"]
+
+
+def seeds(*quick):
+    slow = [seed for seed in range(1, 60) if seed not in quick]
+    return [*quick, *(pytest.param(seed, marks=pytest.mark.long) for seed in slow)]
 
 
 def generate(rng, numbers, depth=0):
@@ -84,9 +92,15 @@ async def perform(nodes, context, calls, after):
         await after(key)
 
 
-@pytest.mark.parametrize(
-    "seed", [1, 2, *(pytest.param(seed, marks=pytest.mark.long) for seed in range(3, 60))]
-)
+def payments(order):
+    return [key for kind, key in order if kind not in ("step", "read")]
+
+
+def after_the_read(order):
+    return itertools.dropwhile(lambda node: node[0] not in READS, order)
+
+
+@pytest.mark.parametrize("seed", seeds(1, 2))
 def test_calls_before_the_read_are_made_once_and_later_ones_again(app, seed):
     rng = random.Random(seed)
     nodes = generate(rng, itertools.count())
@@ -112,9 +126,52 @@ def test_calls_before_the_read_are_made_once_and_later_ones_again(app, seed):
     with app.worker():
         handle.answer_sync(handle.question_sync().key, "yes")
         assert handle.result_sync() == "paid"
-    expected, times = {}, 1
-    for kind, key in order:
-        times = 2 if kind in READS else times
-        if kind not in ("step", "read"):
-            expected[key] = times
-    assert Counter(calls) == expected
+    assert Counter(calls) == Counter(payments(order) + payments(after_the_read(order)))
+
+
+@pytest.mark.parametrize("seed", seeds(6, 7))
+def test_a_fork_shares_its_own_and_its_inherited_calls_before_the_read(app, seed):
+    rng, numbers = random.Random(seed), itertools.count()
+    inherited, own = generate(rng, numbers, 1), generate(rng, numbers, 1)
+    order, calls, waiting = list(flattened(inherited + own)), [], threading.Event()
+    restart, is_fork = rng.choice([key for _, key in flattened(own)]), threading.Event()
+    place = rng.choice(["beside", "inside"])
+    print(f"seed {seed}: {inherited}, then {own} {place} the step, with a restart after {restart}")
+
+    async def stop_once(key):
+        if key == restart and is_fork.is_set() and not waiting.is_set():
+            waiting.set()
+            await current_run().signal("go")
+
+    async def pay(context: RunContext) -> str:
+        run, has_begun = current_run(), asyncio.Event()
+
+        async def finish():
+            await has_begun.wait()
+            await perform(own if place == "inside" else [], context, calls, stop_once)
+            return is_approved(context) if place == "inside" else None
+
+        job = await run.start_step("forked", finish)
+        await perform(inherited, context, calls, stop_once)
+        has_begun.set()
+        await job.result()
+        await perform(own if place == "beside" else [], context, calls, stop_once)
+        require(context)
+        return "paid"
+
+    options = {"timeout": 0.1, "default": "yes"}
+    ask = replayed(app, durable(scripted([], ("pay",)), pay, approval_options=options))
+    with app.worker():
+        (handle := ask.submit_sync("go")).result_sync()
+        calls.clear()
+        is_fork.set()
+        key = next(each.key for each in handle.history_sync() if each.key.endswith("/forked"))
+        request = pb.ForkRunRequest(task_id=handle.id, from_key=key, payload=b'"go"')
+        fork = Handle(
+            app.client, run_sync(app.client._transport.call("ForkRun", request)).task_id, str
+        )
+        until(waiting.is_set)
+    fork.signal_sync("go", None)
+    with app.worker():
+        assert fork.result_sync() == "paid"
+    assert Counter(calls) == Counter(payments(flattened(own)) + payments(after_the_read(order)))

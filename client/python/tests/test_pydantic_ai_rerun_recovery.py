@@ -133,6 +133,32 @@ def test_a_fork_does_not_share_a_call_that_followed_the_read(app):
     assert forked(app, pay, "a") == "True"
 
 
+@pytest.mark.parametrize("reader", ["step", "effect"])
+@pytest.mark.parametrize("reads_again", [False, True])
+def test_a_fork_keeps_a_read_that_it_inherits(app, reader, reads_again):
+    paid = []
+
+    async def pay(context: RunContext) -> str:
+        run, has_read = current_run(), asyncio.Event()
+
+        async def read(*_):
+            return context.tool_call_approved
+
+        await run.effect("deposit", lambda _: paid.append(1))
+        beside = await run.start_step("beside", has_read.wait)
+        is_approved = await getattr(run, reader)("read", read)
+        has_read.set()
+        await beside.result()
+        sent = await run.effect("send", lambda _, flag: flag, is_approved)
+        if reads_again:
+            require(context)
+        if not is_approved:
+            raise ApprovalRequired
+        return str(sent)
+
+    assert (forked(app, pay, "beside"), paid) == ("True", [1])
+
+
 def test_a_retried_step_finds_the_reads_of_its_first_try(app):
     tries = []
 

@@ -41,7 +41,7 @@ class NestedReads:
             self._count += 1
             if isinstance(note := json.loads(entry.result), list):
                 self.unshared += note
-            elif all(key in live.history.entries for key in note["witnesses"]):
+            elif self._holds(note):
                 self.first, self.unshared, self.before_fork = note["candidates"], [], None
             else:
                 self.first, self.before_fork = None, note["candidates"][0]
@@ -51,6 +51,12 @@ class NestedReads:
         """The history lacks the contents of the notes that this invocation has written."""
         known: NestedReads | None = vars(live).setdefault("approval_reads", {}).get(tool)
         return known or cls(live, tool)
+
+    def _holds(self, note: dict[str, Any]) -> bool:
+        """A fork from a step that was running reads again, unless it skips the code that read."""
+        entries = self._live.history.entries
+        is_inherited = any(key in entries and entries[key].reused for key in note["readers"])
+        return is_inherited or all(key in entries for key in note["witnesses"])
 
     def _next_key(self) -> str:
         digest = hashlib.sha256(self._tool.encode()).hexdigest()[:16]
@@ -69,9 +75,13 @@ class NestedReads:
             self.unshared += unshared
             notes: dict[str, object] = {self._next_key(): unshared}
         else:
-            # A fork from a step drops only the entries inside it, and must ignore its read.
+            # A fork from a step drops only the entries inside it, so each step needs a witness.
             notes = {f"{step}/caxton-read-{self._count}": True for step in steps}
-            notes[self._next_key()] = {"witnesses": list(notes), "candidates": candidates}
+            notes[self._next_key()] = {
+                "witnesses": list(notes),
+                "readers": [each.key for each in self.readers()],
+                "candidates": candidates,
+            }
             self.first = deepcopy(candidates)
         vars(self._live)["approval_reads"][self._tool] = self
         scheduler = self._live.scheduler

@@ -65,7 +65,8 @@ class ToolRerun:
         # The calls that a fork has inherited from after the original's read.
         self._late: set[str] = set()
         if (early := self._reads.before_fork) is not None:
-            self._late = live.history.entries.keys() - {key + name for name in early}
+            inherited = {each.key for each in list(live.history.entries.values()) if each.reused}
+            self._late = inherited - {key + name for name in early}
             self._late.update(key + name for name in self._reads.unshared)
 
     @contextmanager
