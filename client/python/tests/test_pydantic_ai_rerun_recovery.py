@@ -159,6 +159,62 @@ def test_a_fork_keeps_a_read_that_it_inherits(app, reader, reads_again):
     assert (forked(app, pay, "beside"), paid) == ("True", [1])
 
 
+@pytest.mark.parametrize("id_in", ["key", "argument"])
+def test_a_forked_step_pays_once_beside_an_inherited_read(app, id_in):
+    paid = []
+
+    async def pay(context: RunContext) -> str:
+        run, has_paid, has_read = current_run(), asyncio.Event(), asyncio.Event()
+
+        async def beside():
+            id = (await run.uuid("id")).hex[:8]
+            await run.effect(id if id_in == "key" else "deposit", lambda _, id: paid.append(id), id)
+            has_paid.set()
+            await has_read.wait()
+
+        async def read():
+            await has_paid.wait()
+            return context.tool_call_approved
+
+        job = await run.start_step("beside", beside)
+        is_approved = await run.step("read", read)
+        has_read.set()
+        await job.result()
+        if not is_approved:
+            raise ApprovalRequired
+        return "paid"
+
+    assert forked(app, pay, "beside") == "paid"
+    assert len(paid) == len(set(paid)) == 2
+
+
+def test_a_fork_keeps_a_later_read_than_that_of_its_step(app):
+    async def pay(context: RunContext) -> str:
+        run, has_read, may_end = current_run(), asyncio.Event(), asyncio.Event()
+        passes.append(run)
+
+        async def first():
+            if len(passes) == 1:
+                _ = context.tool_call_approved
+            has_read.set()
+            await may_end.wait()
+
+        async def later():
+            await has_read.wait()
+            return context.tool_call_approved
+
+        job = await run.start_step("first", first)
+        is_approved = await run.step("later", later)
+        may_end.set()
+        await job.result()
+        sent = await run.effect("send", lambda _, flag: flag, is_approved)
+        require(context)
+        return str(sent)
+
+    passes = []
+    assert forked(app, pay, "first") == "True"
+
+
 def test_a_retried_step_finds_the_reads_of_its_first_try(app):
     tries = []
 

@@ -32,19 +32,24 @@ class NestedReads:
         self._live, self._tool = live, tool
         self._written: Promise[None] | None = None
         self._count = 0
-        # The tool's candidates at its first read, and the calls that have read it since.
+        # The tool's candidates at its first read, and the names of the operations that have read.
         self.first: list[Any] | None = None
-        self.unshared: list[str] = []
-        # Those candidates, if the run is a fork that repeats a step which was then running.
-        self.before_fork: dict[str, Any] | None = None
+        self.read_by: set[str] = set()
+        # The steps that were then running and that this fork repeats, and the names before it.
+        self._forked: tuple[str, ...] = ()
+        self._early: set[str] = set()
         while entry := live.history.entries.get(self._next_key()):
             self._count += 1
             if isinstance(note := json.loads(entry.result), list):
-                self.unshared += note
-            elif self._holds(note):
-                self.first, self.unshared, self.before_fork = note["candidates"], [], None
-            else:
-                self.first, self.before_fork = None, note["candidates"][0]
+                self.read_by.update(note)
+                continue
+            dropped = (key for key in note["witnesses"] if key not in live.history.entries)
+            self._forked = tuple(key.rpartition("/")[0] + "/" for key in dropped)
+            self.first = None if self._forked else note["candidates"]
+            self._early = set().union(*note["candidates"])
+            self.read_by = set(note.get("readers", ()))
+        if self._forked:
+            self.read_by = {name for name in self.read_by if self._is_reused(tool + name)}
 
     @classmethod
     def of(cls, live: Invocation, tool: str) -> NestedReads:
@@ -52,11 +57,18 @@ class NestedReads:
         known: NestedReads | None = vars(live).setdefault("approval_reads", {}).get(tool)
         return known or cls(live, tool)
 
-    def _holds(self, note: dict[str, Any]) -> bool:
-        """A fork from a step that was running reads again, unless it skips the code that read."""
-        entries = self._live.history.entries
-        is_inherited = any(key in entries and entries[key].reused for key in note["readers"])
-        return is_inherited or all(key in entries for key in note["witnesses"])
+    def is_late(self, key: str) -> bool:
+        """Whether an operation of a fork follows a read that the original run made."""
+        if not self._forked or key.startswith(self._forked):
+            return False
+        name = key.removeprefix(self._tool)
+        if name in self._early:
+            return name in self.read_by
+        return bool(self.read_by) or self._is_reused(key)
+
+    def _is_reused(self, key: str) -> bool:
+        entry = self._live.history.entries.get(key)
+        return bool(entry and entry.reused)
 
     def _next_key(self) -> str:
         digest = hashlib.sha256(self._tool.encode()).hexdigest()[:16]
@@ -70,16 +82,16 @@ class NestedReads:
             scope = scope.owner.scope
         return readers
 
-    def add(self, steps: Iterable[str], candidates: list[Any], unshared: list[str]) -> None:
+    def add(self, steps: Iterable[str], candidates: list[Any], readers: list[str]) -> None:
+        self.read_by.update(readers)
         if self.first:
-            self.unshared += unshared
-            notes: dict[str, object] = {self._next_key(): unshared}
+            notes: dict[str, object] = {self._next_key(): readers}
         else:
             # A fork from a step drops only the entries inside it, so each step needs a witness.
             notes = {f"{step}/caxton-read-{self._count}": True for step in steps}
             notes[self._next_key()] = {
                 "witnesses": list(notes),
-                "readers": [each.key for each in self.readers()],
+                "readers": sorted(self.read_by),
                 "candidates": candidates,
             }
             self.first = deepcopy(candidates)

@@ -60,14 +60,8 @@ class ToolRerun:
         self._reads = NestedReads.of(live, key)
         if self._reads.first:
             self._shared, self._choices = map(dict, self._reads.first)
-            for name in self._reads.unshared:
+            for name in self._reads.read_by:
                 self._shared.pop(name, None)
-        # The calls that a fork has inherited from after the original's read.
-        self._late: set[str] = set()
-        if (early := self._reads.before_fork) is not None:
-            inherited = {each.key for each in list(live.history.entries.values()) if each.reused}
-            self._late = inherited - {key + name for name in early}
-            self._late.update(key + name for name in self._reads.unshared)
 
     @contextmanager
     def trying(self) -> Iterator[None]:
@@ -87,11 +81,17 @@ class ToolRerun:
                     if entry.key.startswith(inside) and entry.origin.turn:
                         self._note_recorded(entry)
             names = (each.key.removeprefix(self._key) for each in readers)
-            unshared = [name for name in names if self._shared.pop(name, None)]
-            if self._can_ask and (unshared or running or (readers and not self._has_read)):
-                self._reads.add(running, [self._shared, self._choices], unshared)
+            new = [name for name in names if name not in self._reads.read_by]
+            unshared = [name for name in new if self._shared.pop(name, None)]
+            # A first read without a note is one that every replay makes again.
+            is_replayed = self._has_read and not self._reads.first
+            if self._can_ask and (unshared or running or (new and not is_replayed)):
+                self._reads.add(running, [self._shared, self._choices], new)
             self._has_read = True
             self._reads.delay_outcomes(readers)
+
+    def _is_early(self, key: str) -> bool:
+        return not (self._has_read or self._reads.is_late(key))
 
     def _key_of(self, key: str, kind: int, call: tuple[Any, ...]) -> str:
         """Returns the key under which an operation of the tool is recorded."""
@@ -102,7 +102,7 @@ class ToolRerun:
             self._has_read = True
         if kind in _CHOICES:
             key = first._shared.get(name, [key])[0] if first else key
-            if not self._has_read:
+            if self._is_early(key):
                 self._choices[name] = key
         elif kind == pb.ENTRY_KIND_STEP and done:
             self._note_skipped(key)
@@ -114,7 +114,7 @@ class ToolRerun:
             is_own = kind == pb.ENTRY_KIND_CHILD or package(module) != "caxton"
             checksum = _checksum(kind, call) if is_own and (first or not self._has_read) else None
             key = (first and first._recorded(name, checksum, self._call)) or key
-            if is_own and not self._has_read and key not in self._late:
+            if is_own and self._is_early(key):
                 self._shared[name] = [key, checksum]
             self._begun.add(key)
         return key
@@ -130,9 +130,9 @@ class ToolRerun:
         name = entry.key.removeprefix(self._key)
         if entry.kind in ACTING_KINDS:
             self._begun.add(entry.key)
-            if not self._has_read and entry.key not in self._late:
+            if self._is_early(entry.key):
                 self._shared.setdefault(name, [entry.key, 0])
-        elif entry.kind in _CHOICES and not self._has_read:
+        elif entry.kind in _CHOICES and self._is_early(entry.key):
             self._choices[name] = entry.key
 
     def _recorded(self, name: str, checksum: int | None, call: ToolCallPart | None) -> str | None:
@@ -160,7 +160,7 @@ class ToolRerun:
 
     def added_to(self, record: Any) -> Any:
         # A tool that has never read it knows of its approval in another way.
-        if not _asks(record) or not self._has_read:
+        if not _asks(record) or not (self._has_read or self._reads.read_by):
             return record
         retried = self._last_failures()
         shared = {name: call for name, call in self._shared.items() if call[0] not in retried}
