@@ -22,6 +22,11 @@ final class Activity {
   /** A longer delay of a check shows that the worker has no time for the code's threads either. */
   private static final long CHECK_DELAY_MILLIS_MAX = 100;
 
+  /** In an overloaded worker, one thread can lack a CPU for seconds while the checks have one. */
+  private static final long OVERTIME_MILLIS = 10_000;
+
+  private static volatile long overloadedUntilMillis;
+
   private static final Pattern JOIN =
       Pattern.compile("Future|CountDownLatch|ForkJoin|Condition|Queue|Flock");
   private static final Set<String> POOL_WAITS = Set.of("getTask", "awaitWork", "awaitTermination");
@@ -36,19 +41,17 @@ final class Activity {
   int unordered;
 
   private final Set<Waiter> waiters;
-  private long checkDueMillis = Threads.FOREVER;
-  private long stalledMillis;
 
   /** A thread's time between two operations. */
   private static final class Reaction {
     final Thread thread;
     final long begunMillis = Threads.millis();
 
-    /** Since when the thread is busy; 0 if it was seen waiting. */
+    /** For how long the checks have seen it busy. */
     long busyMillis;
 
-    /** When it was last seen busy. */
-    long seenMillis;
+    /** When it was last seen busy; 0 if it was seen waiting. */
+    long seenMillis = begunMillis;
 
     /** The part of its busy time that it has spent at locks. */
     long lockedMillis;
@@ -61,9 +64,11 @@ final class Activity {
 
     boolean doubtful;
 
-    Reaction(Thread thread, long now) {
+    /** It has spent its time, which a later overload does not extend. */
+    boolean expired;
+
+    Reaction(Thread thread) {
       this.thread = thread;
-      busyMillis = seenMillis = now;
     }
   }
 
@@ -77,19 +82,14 @@ final class Activity {
   }
 
   void enter(Thread thread) {
-    outside.putFirst(thread, new Reaction(thread, unstalledMillis()));
+    outside.putFirst(thread, new Reaction(thread));
   }
 
-  /** Says whether {@link #isActive} will be called again as soon as the worker has time. */
-  void expectCheck(boolean soon) {
-    long now = Threads.millis();
-    stalledMillis += Math.max(0, now - checkDueMillis);
-    checkDueMillis = soon ? now + CHECK_DELAY_MILLIS_MAX : Threads.FOREVER;
-  }
-
-  /** The clock of a reaction's limits, which stands still while a check is overdue. */
-  private long unstalledMillis() {
-    return Math.min(Threads.millis(), checkDueMillis) - stalledMillis;
+  /** Takes the time by which an alarm of any run was late. */
+  static void noteDelay(long millis) {
+    if (millis > CHECK_DELAY_MILLIS_MAX) {
+      overloadedUntilMillis = Threads.millis() + OVERTIME_MILLIS;
+    }
   }
 
   void leave(Thread thread) {
@@ -156,25 +156,29 @@ final class Activity {
       reaction.over =
           !thread.isVirtual()
               && (thread.getState() == Thread.State.WAITING
-                  || (reaction.busyMillis != 0 && waitsForPool(thread)));
-      reaction.busyMillis = 0;
+                  || (reaction.seenMillis != 0 && waitsForPool(thread)));
+      reaction.seenMillis = 0;
       return false;
     }
-    long now = unstalledMillis();
-    if (reaction.busyMillis == 0) {
+    long now = Threads.millis();
+    if (reaction.seenMillis == 0) {
       // After a timer, a pool's thread may already be doing other work.
-      reaction.busyMillis = reaction.seenMillis = now;
-      reaction.lockedMillis = 0;
-      reaction.behindWaiter = false;
+      reaction.seenMillis = now;
+      reaction.busyMillis = reaction.lockedMillis = 0;
+      reaction.behindWaiter = reaction.expired = false;
       reaction.doubtful = !thread.isVirtual();
     }
-    if (reaction.doubtful && now - reaction.busyMillis >= LOCKED_MILLIS_MAX) {
+    long passed = Math.min(now - reaction.seenMillis, CHECK_DELAY_MILLIS_MAX);
+    boolean locked = progress == Progress.LOCKED;
+    reaction.seenMillis = now;
+    reaction.busyMillis += passed;
+    reaction.lockedMillis += locked ? passed : 0;
+    if (reaction.doubtful && reaction.busyMillis >= LOCKED_MILLIS_MAX) {
       reaction.over = true;
     }
-    boolean locked = progress == Progress.LOCKED;
-    reaction.lockedMillis += locked ? now - reaction.seenMillis : 0;
-    reaction.seenMillis = now;
-    if (now - reaction.busyMillis >= RUNNING_MILLIS_MAX) {
+    long overtime = now < overloadedUntilMillis ? OVERTIME_MILLIS : 0;
+    reaction.expired |= reaction.busyMillis >= RUNNING_MILLIS_MAX + overtime;
+    if (reaction.expired) {
       return false;
     }
     if (!reaction.behindWaiter && reaction.lockedMillis >= LOCKED_MILLIS_MAX) {

@@ -302,7 +302,6 @@ public final class Scheduler {
   }
 
   private Status deliverIn(Scope scope) {
-    scope.activity.expectCheck(false);
     while (!scope.closed && !(ended.isDone() && scope.isRoot())) {
       DeliveryQueue queue = scope.queue();
       if (scope.activity.isActive()) {
@@ -310,7 +309,6 @@ public final class Scheduler {
           break;
         }
         wakeIn(THREAD_CHECK_MILLIS);
-        scope.activity.expectCheck(true);
         return Status.LOADING;
       }
       Status status = queue.next(this::deliver);
@@ -430,6 +428,7 @@ public final class Scheduler {
   }
 
   private void ring(long at) {
+    Activity.noteDelay(Threads.millis() - at);
     synchronized (live.lock) {
       if (alarmMillis == at) {
         alarmMillis = Threads.FOREVER;

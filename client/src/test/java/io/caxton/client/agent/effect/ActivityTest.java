@@ -27,7 +27,6 @@ class ActivityTest {
   @BeforeEach
   void start() {
     thread.start();
-    activity.expectCheck(true);
     activity.enter(thread);
   }
 
@@ -35,11 +34,6 @@ class ActivityTest {
   void stop() throws InterruptedException {
     computes = false;
     thread.join();
-  }
-
-  private boolean check() {
-    activity.expectCheck(true);
-    return activity.isActive();
   }
 
   private static void passTime(long millis) {
@@ -50,14 +44,14 @@ class ActivityTest {
   void shouldWaitForALockAtTheEndOfALongReaction() {
     for (int i = 0; i < 4; i++) {
       passTime(100);
-      assertThat(check()).isTrue();
+      assertThat(activity.isActive()).isTrue();
     }
     synchronized (lock) {
       computes = false;
       await().until(() -> thread.getState() == Thread.State.BLOCKED);
 
-      assertThat(check()).isTrue();
-      await().atMost(Duration.ofMinutes(1)).until(() -> !check());
+      assertThat(activity.isActive()).isTrue();
+      await().atMost(Duration.ofMinutes(1)).until(() -> !activity.isActive());
     }
   }
 
@@ -65,7 +59,24 @@ class ActivityTest {
   void shouldNotCountTheTimeInWhichTheWorkerWasStalled() {
     passTime(2_100);
 
-    assertThat(check()).isTrue();
-    await().atMost(Duration.ofMinutes(1)).until(() -> !check());
+    assertThat(activity.isActive()).isTrue();
+    await().atMost(Duration.ofMinutes(1)).until(() -> !activity.isActive());
+  }
+
+  @Test
+  void shouldWaitLongerForAThreadOfAnOverloadedWorker() {
+    for (int i = 0; i < 30; i++) {
+      passTime(100);
+      Activity.noteDelay(1_000);
+      assertThat(activity.isActive()).isTrue();
+    }
+
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(
+            () -> {
+              Activity.noteDelay(1_000);
+              return !activity.isActive();
+            });
   }
 }
