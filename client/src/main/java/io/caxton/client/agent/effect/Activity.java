@@ -41,17 +41,19 @@ final class Activity {
   int unordered;
 
   private final Set<Waiter> waiters;
+  private long checkDueMillis = Threads.FOREVER;
+  private long stalledMillis;
 
   /** A thread's time between two operations. */
   private static final class Reaction {
     final Thread thread;
     final long begunMillis = Threads.millis();
 
-    /** For how long the checks have seen it busy. */
+    /** Since when the thread is busy; 0 if it was seen waiting. */
     long busyMillis;
 
-    /** When it was last seen busy; 0 if it was seen waiting. */
-    long seenMillis = begunMillis;
+    /** When it was last seen busy. */
+    long seenMillis;
 
     /** The part of its busy time that it has spent at locks. */
     long lockedMillis;
@@ -64,11 +66,9 @@ final class Activity {
 
     boolean doubtful;
 
-    /** It has spent its time, which a later overload does not extend. */
-    boolean expired;
-
-    Reaction(Thread thread) {
+    Reaction(Thread thread, long now) {
       this.thread = thread;
+      busyMillis = seenMillis = now;
     }
   }
 
@@ -82,7 +82,19 @@ final class Activity {
   }
 
   void enter(Thread thread) {
-    outside.putFirst(thread, new Reaction(thread));
+    outside.putFirst(thread, new Reaction(thread, unstalledMillis()));
+  }
+
+  /** Says whether {@link #isActive} will be called again as soon as the worker has time. */
+  void expectCheck(boolean soon) {
+    long now = Threads.millis();
+    stalledMillis += Math.max(0, now - checkDueMillis);
+    checkDueMillis = soon ? now + CHECK_DELAY_MILLIS_MAX : Threads.FOREVER;
+  }
+
+  /** The clock of a reaction's limits, which stands still while a check is overdue. */
+  private long unstalledMillis() {
+    return Math.min(Threads.millis(), checkDueMillis) - stalledMillis;
   }
 
   /** Takes the time by which an alarm of any run was late. */
@@ -156,29 +168,26 @@ final class Activity {
       reaction.over =
           !thread.isVirtual()
               && (thread.getState() == Thread.State.WAITING
-                  || (reaction.seenMillis != 0 && waitsForPool(thread)));
-      reaction.seenMillis = 0;
+                  || (reaction.busyMillis != 0 && waitsForPool(thread)));
+      reaction.busyMillis = 0;
       return false;
     }
-    long now = Threads.millis();
-    if (reaction.seenMillis == 0) {
+    long now = unstalledMillis();
+    if (reaction.busyMillis == 0) {
       // After a timer, a pool's thread may already be doing other work.
-      reaction.seenMillis = now;
-      reaction.busyMillis = reaction.lockedMillis = 0;
-      reaction.behindWaiter = reaction.expired = false;
+      reaction.busyMillis = reaction.seenMillis = now;
+      reaction.lockedMillis = 0;
+      reaction.behindWaiter = false;
       reaction.doubtful = !thread.isVirtual();
     }
-    long passed = Math.min(now - reaction.seenMillis, CHECK_DELAY_MILLIS_MAX);
-    boolean locked = progress == Progress.LOCKED;
-    reaction.seenMillis = now;
-    reaction.busyMillis += passed;
-    reaction.lockedMillis += locked ? passed : 0;
-    if (reaction.doubtful && reaction.busyMillis >= LOCKED_MILLIS_MAX) {
+    if (reaction.doubtful && now - reaction.busyMillis >= LOCKED_MILLIS_MAX) {
       reaction.over = true;
     }
-    long overtime = now < overloadedUntilMillis ? OVERTIME_MILLIS : 0;
-    reaction.expired |= reaction.busyMillis >= RUNNING_MILLIS_MAX + overtime;
-    if (reaction.expired) {
+    boolean locked = progress == Progress.LOCKED;
+    reaction.lockedMillis += locked ? now - reaction.seenMillis : 0;
+    reaction.seenMillis = now;
+    long overtime = Threads.millis() < overloadedUntilMillis ? OVERTIME_MILLIS : 0;
+    if (now - reaction.busyMillis >= RUNNING_MILLIS_MAX + overtime) {
       return false;
     }
     if (!reaction.behindWaiter && reaction.lockedMillis >= LOCKED_MILLIS_MAX) {

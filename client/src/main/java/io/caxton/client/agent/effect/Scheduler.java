@@ -302,6 +302,7 @@ public final class Scheduler {
   }
 
   private Status deliverIn(Scope scope) {
+    scope.activity.expectCheck(false);
     while (!scope.closed && !(ended.isDone() && scope.isRoot())) {
       DeliveryQueue queue = scope.queue();
       if (scope.activity.isActive()) {
@@ -309,6 +310,7 @@ public final class Scheduler {
           break;
         }
         wakeIn(THREAD_CHECK_MILLIS);
+        scope.activity.expectCheck(true);
         return Status.LOADING;
       }
       Status status = queue.next(this::deliver);

@@ -27,6 +27,7 @@ class ActivityTest {
   @BeforeEach
   void start() {
     thread.start();
+    activity.expectCheck(true);
     activity.enter(thread);
   }
 
@@ -34,6 +35,11 @@ class ActivityTest {
   void stop() throws InterruptedException {
     computes = false;
     thread.join();
+  }
+
+  private boolean check() {
+    activity.expectCheck(true);
+    return activity.isActive();
   }
 
   private static void passTime(long millis) {
@@ -44,14 +50,14 @@ class ActivityTest {
   void shouldWaitForALockAtTheEndOfALongReaction() {
     for (int i = 0; i < 4; i++) {
       passTime(100);
-      assertThat(activity.isActive()).isTrue();
+      assertThat(check()).isTrue();
     }
     synchronized (lock) {
       computes = false;
       await().until(() -> thread.getState() == Thread.State.BLOCKED);
 
-      assertThat(activity.isActive()).isTrue();
-      await().atMost(Duration.ofMinutes(1)).until(() -> !activity.isActive());
+      assertThat(check()).isTrue();
+      await().atMost(Duration.ofMinutes(1)).until(() -> !check());
     }
   }
 
@@ -59,24 +65,22 @@ class ActivityTest {
   void shouldNotCountTheTimeInWhichTheWorkerWasStalled() {
     passTime(2_100);
 
-    assertThat(activity.isActive()).isTrue();
-    await().atMost(Duration.ofMinutes(1)).until(() -> !activity.isActive());
+    assertThat(check()).isTrue();
+    await().atMost(Duration.ofMinutes(1)).until(() -> !check());
   }
 
   @Test
   void shouldWaitLongerForAThreadOfAnOverloadedWorker() {
     for (int i = 0; i < 30; i++) {
       passTime(100);
-      Activity.noteDelay(1_000);
-      assertThat(activity.isActive()).isTrue();
+      assertThat(checkOverloaded()).isTrue();
     }
 
-    await()
-        .atMost(Duration.ofMinutes(1))
-        .until(
-            () -> {
-              Activity.noteDelay(1_000);
-              return !activity.isActive();
-            });
+    await().atMost(Duration.ofMinutes(1)).until(() -> !checkOverloaded());
+  }
+
+  private boolean checkOverloaded() {
+    Activity.noteDelay(1_000);
+    return check();
   }
 }
