@@ -174,8 +174,4 @@ def test_a_fork_shares_its_own_and_its_inherited_calls_before_the_read(app, seed
     fork.signal_sync("go", None)
     with app.worker():
         assert fork.result_sync() == "paid"
-    late = after_the_read(order)
-    if place == "inside" and all(kind != "read" for kind, _, _ in inherited):
-        # The fork skips those reads, and its step had begun before them.
-        late = [*after_the_read(flattened(inherited)), *after_the_read(flattened(own))]
-    assert Counter(calls) == Counter(payments(flattened(own)) + payments(late))
+    assert Counter(calls) == Counter(payments(flattened(own)) + payments(after_the_read(order)))

@@ -188,6 +188,26 @@ def test_a_forked_step_pays_once_beside_an_inherited_read(app, id_in):
     assert len(paid) == len(set(paid)) == 2
 
 
+def test_a_forked_step_can_depend_on_an_inherited_read(app):
+    async def pay(context: RunContext) -> str:
+        run, flag = current_run(), asyncio.Future()
+
+        async def beside():
+            await flag
+            return await run.effect("send", lambda _: flag.result())
+
+        async def read():
+            return context.tool_call_approved
+
+        job = await run.start_step("beside", beside)
+        flag.set_result(await run.step("read", read))
+        sent = await job.result()
+        require(context)
+        return str(sent)
+
+    assert forked(app, pay, "beside") == "True"
+
+
 def test_a_fork_keeps_a_later_read_than_that_of_its_step(app):
     async def pay(context: RunContext) -> str:
         run, has_read, may_end = current_run(), asyncio.Event(), asyncio.Event()

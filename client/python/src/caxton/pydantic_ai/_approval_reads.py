@@ -50,6 +50,8 @@ class NestedReads:
             self.read_by = set(note.get("readers", ()))
         if self._forked:
             self.read_by = {name for name in self.read_by if self._is_reused(tool + name)}
+        self._redone: set[str] = set()
+        self._redone_max = sum((tool + name).startswith(self._forked) for name in self._early)
 
     @classmethod
     def of(cls, live: Invocation, tool: str) -> NestedReads:
@@ -59,8 +61,13 @@ class NestedReads:
 
     def is_late(self, key: str) -> bool:
         """Whether an operation of a fork follows a read that the original run made."""
-        if not self._forked or key.startswith(self._forked):
+        if not self._forked:
             return False
+        if key.startswith(self._forked):
+            # New ids can change the step's keys, so only the number of its early ones is known.
+            if len(self._redone) < self._redone_max:
+                self._redone.add(key)
+            return bool(self.read_by) and key not in self._redone
         name = key.removeprefix(self._tool)
         if name in self._early:
             return name in self.read_by
