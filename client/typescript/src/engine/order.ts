@@ -32,6 +32,8 @@ export interface Ticket {
   admitted?: Latch;
   /** The recorded effect whose place it takes because something unrecorded went differently. */
   displaces?: string;
+  /** Its origin has been sent, and can no longer change. */
+  isPlaced?: boolean;
 }
 
 /** Why nothing can be delivered. The values are bits. */
@@ -234,6 +236,7 @@ export class DeliveryQueue<T extends Ticket> {
   next(outsideWait: boolean): T | Stall {
     let first;
     while ((first = this.#settled.at(-1)) && first[1].number !== first[0]) this.#settled.pop();
+    if (first && this.#inserted?.size) this.#postponeSteps(first[1]);
     const missing = this.#missing();
     if (!first) {
       if (missing && this.#held.length && outsideWait && this.#waitsFor(missing))
@@ -255,8 +258,8 @@ export class DeliveryQueue<T extends Ticket> {
     if (this.marker) return Stall.CHANGED;
     // If the code has passed it, a step without an entry may be an old loser, and not new.
     const began = this.history.known(head.key).origin.turn;
-    const passed = (entry?: Entry) => entry && entry.outcome > 0 && entry.outcome < began;
-    if (this.#held.length && passed(missing)) while (passed(this.#missing())) this.#pass(head);
+    if (this.#held.length && hasPassed(missing, began))
+      while (hasPassed(this.#missing(), began)) this.#pass(head);
     else if (this.#held.length) this.#admit(true);
     else if (outsideWait && this.#overtakes(head, missing) && this.#isQueued(missing))
       return Stall.BEHIND;
@@ -264,6 +267,25 @@ export class DeliveryQueue<T extends Ticket> {
     else if (last === number && this.#awaitsDeferred(head, outsideWait)) return Stall.BEHIND;
     else this.#skip(head, last, outsideWait);
     return this.next(outsideWait);
+  }
+
+  /** A running step that no missing entry can follow may itself be waiting for `head`. */
+  #postponeSteps(head: T): void {
+    const steps = [...this.#inserted!].filter(
+      ({ key, kind, isPlaced }) =>
+        kind === pb.EntryKind.STEP && !isPlaced && !this.history.entries.has(key),
+    );
+    if (!steps.length) return;
+    const { turn: began, lagMillis } = this.history.known(head.key).origin;
+    while (!lagMillis && hasPassed(this.#missing(), began)) this.#pass(head);
+    for (const step of steps) {
+      if (!this.#missing()) {
+        this.#inserted!.delete(step);
+        step.origin.insertedAt = 0;
+      } else if (this.missingTurn > head.number!) {
+        step.origin.turn = Math.max(step.origin.turn, head.number! + 1);
+      }
+    }
   }
 
   #takeInserted(turn: number, outsideWait: boolean): T | Stall {
@@ -467,6 +489,11 @@ export class DeliveryQueue<T extends Ticket> {
     if (!this.open.size) this.#since = now();
     return ticket;
   }
+}
+
+/** Whether code that begins an operation of this turn has got beyond the missing entry. */
+function hasPassed(missing: Entry | undefined, turn: number): boolean {
+  return missing !== undefined && missing.outcome > 0 && missing.outcome < turn;
 }
 
 function isSequential(entries: Entry[]): boolean {

@@ -105,6 +105,7 @@ export async function write(
   const { scheduler, journal } = live;
   item.key = operation.key;
   if (!item.end) item.origin = operation.origin;
+  operation.isPlaced = true;
   scheduler.holds++;
   scheduler.writes++;
   if (!journal.held.done) scheduler.advance();

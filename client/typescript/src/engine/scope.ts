@@ -172,6 +172,9 @@ export class Operation implements Ticket {
   ready = false;
   admitted?: Latch;
   displaces?: string;
+  isPlaced?: boolean;
+  /** Its tries have a timeout. */
+  isTimed?: boolean;
   /** The try that is running. */
   inner?: Scope;
   /** What it waits for between tries, if that may suspend the run. */

@@ -43,6 +43,8 @@ class Ticket:
     is_timeout = False
     # Its thread may have got past a recorded timeout that an effect or child has followed.
     precedes_timeout = False
+    # Its origin has been sent, and can no longer change.
+    is_placed = False
     kind: int
 
     def __init__(self, key: str) -> None:
@@ -247,6 +249,8 @@ class DeliveryQueue(Generic[T]):
             return Stall.EARLY
         if not missing and not self._inserted and not self._deferred:
             return self._take(head, in_order=True)
+        self._postpone_steps(head, number, outside_wait)
+        missing = self.missing()
         # An inserted operation comes first in its turn, because the recorded ones may follow it.
         turn = min((each.origin.turn for each in self._inserted), default=number + 1)
         last = min(number, turn - 1)
@@ -276,6 +280,25 @@ class DeliveryQueue(Generic[T]):
         else:
             self._skip(head, last, doubtful=bool(outside_wait()))
         return self.next(outside_wait)
+
+    def _postpone_steps(self, head: T, number: int, outside_wait: Callable[[], float]) -> None:
+        """A running step that no missing entry can follow may itself be waiting for `head`."""
+        entries = self._history.entries
+        steps = [
+            each
+            for each in self._inserted
+            if each.kind == pb.ENTRY_KIND_STEP and not each.is_placed and each.key not in entries
+        ]
+        if not steps:
+            return
+        began = 0 if entries[head.key].origin.lag_millis else entries[head.key].origin.turn
+        while (missing := self.missing()) and 0 < missing.outcome < began:
+            self._pass(head, bool(outside_wait()))
+        for step in steps:
+            if not missing:
+                self.reinstate(step)
+            elif missing.origin.turn > number:
+                step.origin.turn = max(step.origin.turn, number + 1)
 
     def _take_inserted(self, turn: int, outside_wait: Callable[[], float]) -> T | Stall:
         settled = [each for each in self._inserted if each.origin.turn == turn and each.number]

@@ -83,7 +83,9 @@ async def write(live: Invocation, operation: Operation, item: Message) -> Messag
     item.key = key = operation.key
     last = False
     if not item.HasField("end"):
-        item.origin.CopyFrom(operation.origin)
+        with live.lock:
+            operation.is_placed = True
+            item.origin.CopyFrom(operation.origin)
     if operation.note:
         await operation.note.wait_or(live.scheduler.closed)
     live.scheduler.hold(1)

@@ -250,6 +250,8 @@ final class DeliveryQueue {
     if (expected.stragglers.precede(head.number)) {
       return Status.EARLY;
     }
+    postponeSteps(head);
+    missing = expected.missing();
     // An inserted operation comes first in its turn, because the recorded ones may follow it.
     int last = head.number;
     for (Operation each : inserted) {
@@ -291,6 +293,27 @@ final class DeliveryQueue {
             .toList();
     return !waits.isEmpty()
         && expected.isBehind(missing, waits.stream().anyMatch(expiredWaits::awaits));
+  }
+
+  /** A running step that no missing entry can follow may itself be waiting for {@code head}. */
+  private void postponeSteps(Operation head) {
+    List<Operation> steps =
+        inserted.stream()
+            .filter(each -> each.isStep() && !each.placed && !history.entries.containsKey(each.key))
+            .toList();
+    if (steps.isEmpty()) {
+      return;
+    }
+    if (history.entries.get(head.key).getOrigin().getLagMillis() == 0 && expected.hasPassed(head)) {
+      expected.skipPassed(head);
+    }
+    for (Operation step : steps) {
+      if (expected.missing() == null) {
+        reinstate(step);
+      } else if (missingTurn() > head.number && step.origin.getTurn() <= head.number) {
+        step.origin = step.origin.toBuilder().setTurn(head.number + 1).build();
+      }
+    }
   }
 
   private Status takeInserted(int turn, Consumer<Operation> deliver) {

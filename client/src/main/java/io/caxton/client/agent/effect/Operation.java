@@ -22,6 +22,9 @@ public final class Operation {
   final long begunMillis = Threads.millis();
   Origin origin = Origin.getDefaultInstance();
 
+  /** Its origin has been sent, and can no longer change. */
+  boolean placed;
+
   /** The number of its outcome, or 0 until that is known. */
   int number;
 

@@ -109,7 +109,10 @@ public final class Results {
     Invocation live = operation.scope.live;
     item.setKey(operation.key);
     if (!item.hasEnd()) {
-      item.setOrigin(operation.origin);
+      synchronized (live.lock) {
+        operation.placed = true;
+        item.setOrigin(operation.origin);
+      }
     }
     return live.holding(
         1,

@@ -1,0 +1,65 @@
+"""Generated code changes keep a run's order, beside a step that waits for the handler."""
+
+import asyncio
+import random
+
+import pytest
+
+from caxton import RetryAfter, Run
+
+
+def generate(rng):
+    """A key starts with "s" for a step, or with "e" for an effect."""
+    old = [
+        [f"{rng.choice('se')}{name}{n}" for n in range(rng.randint(2, 4))]
+        for name in "abc"[: rng.randint(1, 3)]
+    ]
+    new = [list(keys) for keys in old]
+    if len(new) == 1 and rng.random() < 0.5:
+        new[0].remove(rng.choice(old[0]))
+    for name in "xy"[: rng.randint(1, 2)]:
+        keys = rng.choice(new)
+        keys.insert(rng.randrange(len(keys)), rng.choice("se") + name)
+    new[0].insert(opened := rng.randint(0, len(new[0])), "open")
+    new[0].insert(rng.randint(opened + 1, len(new[0])), "join")
+    return old, new
+
+
+@pytest.mark.parametrize(
+    "seed", [pytest.param(n, marks=[pytest.mark.long] * (n > 8)) for n in range(1, 101)]
+)
+async def test_a_step_can_wait_for_a_handler_that_has_changed(app, seed):
+    old, new = generate(rng := random.Random(seed))
+    is_awaited, passes, calls = rng.random() < 0.5, [], []
+    print(f"seed {seed}: {old} becomes {new}")
+
+    @app.task
+    async def changing(run: Run):
+        seen, opened = [], asyncio.Event()
+        if passes and is_awaited:
+            job = asyncio.create_task(run.step("beside", opened.wait))
+        elif passes:
+            job = await run.start_step("beside", opened.wait)
+
+        async def branch(keys):
+            for key in keys:
+                if key == "open":
+                    opened.set()
+                elif key == "join":
+                    await (job if is_awaited else job.result())
+                else:
+                    operation = run.step if key[0] == "s" else run.effect
+                    await operation(key, lambda *_, key=key: calls.append(key))
+                seen.append(key)
+
+        await asyncio.gather(*map(branch, new if passes else old))
+        passes.append(seen)
+        if len(passes) < 3:
+            raise RetryAfter(0)
+
+    async with app.worker():
+        await (await changing.submit()).result(timeout=30)
+    first, second, third = passes
+    assert [key for key in first if key in second] == [key for key in second if key in first]
+    assert third == second
+    assert sorted(calls) == sorted({*first, *second} - {"open", "join"})

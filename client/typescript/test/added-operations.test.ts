@@ -1,0 +1,71 @@
+// Generated code changes keep a run's order, beside a step that waits for the handler.
+import assert from "node:assert/strict";
+import { RetryAfter } from "caxton-sdk";
+import * as fc from "fast-check";
+import { cases, gate } from "./serving.js";
+
+const RUNS = { seed: 1, numRuns: process.env.CAXTON_LONG_TESTS ? 200 : 20 };
+
+/** A key starts with "s" for a step, or with "e" for an effect. */
+function generate(below: (limit: number) => number) {
+  const key = (name: string) => "se"[below(2)]! + name;
+  const old = ["a", "b", "c"]
+    .slice(below(3))
+    .map((name) => Array.from({ length: 2 + below(3) }, (_, n) => key(`${name}${n}`)));
+  const changed = old.map((keys) => [...keys]);
+  const first = changed[0]!;
+  if (old.length === 1 && below(2)) first.splice(below(first.length), 1);
+  for (const name of ["x", "y"].slice(below(2))) {
+    const keys = changed[below(changed.length)]!;
+    keys.splice(below(keys.length), 0, key(name));
+  }
+  const opened = below(first.length + 1);
+  first.splice(opened, 0, "open");
+  first.splice(opened + 1 + below(first.length - opened), 0, "join");
+  return { old, changed, isAwaited: below(2) === 1 };
+}
+
+const PROGRAMS = fc
+  .noBias(fc.array(fc.nat(), { minLength: 40, maxLength: 40 }))
+  .map((numbers) => generate((limit) => numbers.pop()! % limit));
+
+cases(0, {
+  async "a step can wait for a handler that has changed"({ call }) {
+    const check = async ({ old, changed, isAwaited }: ReturnType<typeof generate>) => {
+      const passes: string[][] = [];
+      const calls: string[] = [];
+      await call(async (run) => {
+        const seen: string[] = [];
+        const { open, opened } = gate();
+        const step = passes.length && isAwaited ? run.step("beside", () => opened) : undefined;
+        const job = passes.length && !step ? await run.startStep("beside", () => opened) : null;
+        const branch = async (keys: string[]) => {
+          for (const key of keys) {
+            if (key === "open") open();
+            else if (key === "join") await (step ?? job?.result());
+            else if (key.startsWith("s")) await run.step(key, () => calls.push(key));
+            else await run.effect(key, () => calls.push(key));
+            seen.push(key);
+          }
+        };
+        await Promise.all((passes.length ? changed : old).map(branch));
+        if (passes.push(seen) < 3) throw new RetryAfter(0);
+      });
+      const [first, second, third] = passes as [string[], string[], string[]];
+      assert.deepEqual(
+        first.filter((key) => second.includes(key)),
+        second.filter((key) => first.includes(key)),
+      );
+      assert.deepEqual(third, second);
+      const keys = new Set([...first, ...second]).difference(new Set(["open", "join"]));
+      assert.deepEqual(calls.sort(), [...keys].sort());
+    };
+    await Promise.all(
+      (await fc.sample(PROGRAMS, RUNS)).map((program) =>
+        check(program).catch((cause: unknown) => {
+          throw new Error(`seed ${RUNS.seed}: ${JSON.stringify(program)}`, { cause });
+        }),
+      ),
+    );
+  },
+});
