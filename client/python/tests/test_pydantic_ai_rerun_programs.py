@@ -31,10 +31,10 @@ def seeds(*quick):
     return [*quick, *(pytest.param(seed, marks=pytest.mark.long) for seed in slow)]
 
 
-def generate(rng, numbers, depth=0):
+def generate(rng, numbers, depth=0, reads=READS):
     nodes = []
-    for kind in rng.choices(KINDS + READS[depth > 1 :], k=rng.randint(2, 3)):
-        inner = generate(rng, numbers, depth + 1) if kind == "step" and depth < 2 else []
+    for kind in rng.choices(KINDS + reads[depth > 1 :], k=rng.randint(2, 3)):
+        inner = generate(rng, numbers, depth + 1, reads) if kind == "step" and depth < 2 else []
         nodes.append((kind, f"n{next(numbers)}", inner))
     return nodes
 
@@ -129,6 +129,24 @@ def test_calls_before_the_read_are_made_once_and_later_ones_again(app, seed):
     assert Counter(calls) == Counter(payments(order) + payments(after_the_read(order)))
 
 
+def fork_and_restart(app, pay, calls, is_fork, waiting):
+    options = {"timeout": 0.1, "default": "yes"}
+    ask = replayed(app, durable(scripted([], ("pay",)), pay, approval_options=options))
+    with app.worker():
+        (handle := ask.submit_sync("go")).result_sync()
+        calls.clear()
+        is_fork.set()
+        key = next(each.key for each in handle.history_sync() if each.key.endswith("/forked"))
+        request = pb.ForkRunRequest(task_id=handle.id, from_key=key, payload=b'"go"')
+        fork = Handle(
+            app.client, run_sync(app.client._transport.call("ForkRun", request)).task_id, str
+        )
+        until(waiting.is_set)
+    fork.signal_sync("go", None)
+    with app.worker():
+        assert fork.result_sync() == "paid"
+
+
 @pytest.mark.parametrize("seed", seeds(6, 7))
 def test_a_fork_shares_its_own_and_its_inherited_calls_before_the_read(app, seed):
     rng, numbers = random.Random(seed), itertools.count()
@@ -159,19 +177,46 @@ def test_a_fork_shares_its_own_and_its_inherited_calls_before_the_read(app, seed
         require(context)
         return "paid"
 
-    options = {"timeout": 0.1, "default": "yes"}
-    ask = replayed(app, durable(scripted([], ("pay",)), pay, approval_options=options))
-    with app.worker():
-        (handle := ask.submit_sync("go")).result_sync()
-        calls.clear()
-        is_fork.set()
-        key = next(each.key for each in handle.history_sync() if each.key.endswith("/forked"))
-        request = pb.ForkRunRequest(task_id=handle.id, from_key=key, payload=b'"go"')
-        fork = Handle(
-            app.client, run_sync(app.client._transport.call("ForkRun", request)).task_id, str
-        )
-        until(waiting.is_set)
-    fork.signal_sync("go", None)
-    with app.worker():
-        assert fork.result_sync() == "paid"
+    fork_and_restart(app, pay, calls, is_fork, waiting)
     assert Counter(calls) == Counter(payments(flattened(own)) + payments(after_the_read(order)))
+
+
+@pytest.mark.parametrize("seed", seeds(1, 2))
+def test_a_forked_step_can_omit_and_reorder_its_calls_around_an_inherited_read(app, seed):
+    rng, numbers = random.Random(seed), itertools.count()
+    early, late = generate(rng, numbers, 1, reads=[]), generate(rng, numbers, 1, reads=[])
+    kept = rng.sample(early, rng.randint(1, len(early)))
+    own = rng.sample(kept + late, len(kept + late))
+    calls, waiting, is_fork = [], threading.Event(), threading.Event()
+    restart = rng.choice([key for _, key in flattened(own)])
+    print(
+        f"seed {seed}: {early}, then {late}; the fork makes {own}, with a restart after {restart}"
+    )
+
+    async def stop_once(key):
+        if key == restart and is_fork.is_set() and not waiting.is_set():
+            waiting.set()
+            await current_run().signal("go")
+
+    async def pay(context: RunContext) -> str:
+        run, may_read, has_read = current_run(), asyncio.Event(), asyncio.Event()
+
+        async def finish():
+            await perform([] if is_fork.is_set() else early, context, calls, stop_once)
+            may_read.set()
+            await has_read.wait()
+            await perform(own if is_fork.is_set() else late, context, calls, stop_once)
+
+        async def read():
+            await may_read.wait()
+            return is_approved(context)
+
+        job = await run.start_step("forked", finish)
+        await run.step("read", read)
+        has_read.set()
+        await job.result()
+        require(context)
+        return "paid"
+
+    fork_and_restart(app, pay, calls, is_fork, waiting)
+    assert Counter(calls) == Counter(payments(flattened(kept + late + late)))

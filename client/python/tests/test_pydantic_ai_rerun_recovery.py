@@ -1,6 +1,7 @@
 """A tool's read of its approval is remembered across restarts, retries and forks."""
 
 import asyncio
+import itertools
 import threading
 from functools import partial
 
@@ -188,15 +189,55 @@ def test_a_forked_step_pays_once_beside_an_inherited_read(app, id_in):
     assert len(paid) == len(set(paid)) == 2
 
 
-def test_a_forked_step_can_depend_on_an_inherited_read(app):
+@pytest.mark.parametrize("key", ["deposit-{0}", "charge{0.hex}", "ORDER-{upper:.6}"])
+def test_a_forked_steps_new_id_can_name_an_early_call_beside_it(app, key):
+    paid = []
+
     async def pay(context: RunContext) -> str:
-        run, flag = current_run(), asyncio.Future()
+        run, drawn, has_read = current_run(), asyncio.Future(), asyncio.Event()
 
         async def beside():
-            await flag
-            return await run.effect("send", lambda _: flag.result())
+            drawn.set_result(await run.uuid("id"))
+            await has_read.wait()
 
         async def read():
+            return context.tool_call_approved
+
+        job = await run.start_step("beside", beside)
+        id = await drawn
+        await run.effect(key.format(id, upper=id.hex.upper()), lambda _: paid.append(id))
+        is_approved = await run.step("read", read)
+        has_read.set()
+        await job.result()
+        if not is_approved:
+            raise ApprovalRequired
+        return "paid"
+
+    assert forked(app, pay, "beside") == "paid"
+    assert len(paid) == len(set(paid)) == 2
+
+
+@pytest.mark.parametrize("early", ["nothing", "polls", "a similar key"])
+def test_a_forked_step_can_depend_on_an_inherited_read(app, early):
+    async def pay(context: RunContext) -> str:
+        run, flag, may_read = current_run(), asyncio.Future(), asyncio.Event()
+
+        async def beside():
+            if early == "a similar key":
+                await run.uuid("id")
+                await run.effect("send-100001", lambda _: None)
+            for number in itertools.count():
+                if early != "polls" or flag.done():
+                    break
+                await run.sleep(f"poll-{number}", 0.1)
+                if number == 2:
+                    may_read.set()
+            may_read.set()
+            await flag
+            return await run.effect("send-100002", lambda _: flag.result())
+
+        async def read():
+            await may_read.wait()
             return context.tool_call_approved
 
         job = await run.start_step("beside", beside)

@@ -2,6 +2,7 @@
 
 import hashlib
 import json
+import re
 from collections.abc import Callable, Iterable
 from contextvars import ContextVar
 from copy import deepcopy
@@ -17,6 +18,10 @@ from caxton._runtime import Promise
 
 # These read every field when they copy a context.
 _COPIERS = ("pydantic_ai", "dataclasses")
+UUID_RESULT = re.compile(rb'"[0-9a-f-]{36}"')
+# A key may contain a whole id, or a part that is too long to match by chance.
+_ID_TEXT = re.compile(r"[0-9a-f]{6,}(?:-[0-9a-f]{4,})*", re.IGNORECASE)
+_ID_PARTS = re.compile(r"(?=([0-9a-f]{6}))")
 
 on_read: ContextVar[Callable[[], None] | None] = ContextVar("caxton_approval_read", default=None)
 
@@ -47,11 +52,10 @@ class NestedReads:
             self._forked = tuple(key.rpartition("/")[0] + "/" for key in dropped)
             self.first = None if self._forked else note["candidates"]
             self._early = set().union(*note["candidates"])
-            self.read_by = set(note.get("readers", ()))
+            self.read_by = set(note["readers"])
         if self._forked:
             self.read_by = {name for name in self.read_by if self._is_reused(tool + name)}
-        self._redone: set[str] = set()
-        self._redone_max = sum((tool + name).startswith(self._forked) for name in self._early)
+        self._early_shapes = {_ID_TEXT.sub("*", name) for name in self._early}
 
     @classmethod
     def of(cls, live: Invocation, tool: str) -> NestedReads:
@@ -63,15 +67,21 @@ class NestedReads:
         """Whether an operation of a fork follows a read that the original run made."""
         if not self._forked:
             return False
-        if key.startswith(self._forked):
-            # New ids can change the step's keys, so only the number of its early ones is known.
-            if len(self._redone) < self._redone_max:
-                self._redone.add(key)
-            return bool(self.read_by) and key not in self._redone
         name = key.removeprefix(self._tool)
         if name in self._early:
             return name in self.read_by
-        return bool(self.read_by) or self._is_reused(key)
+        return self._is_reused(key) or (bool(self.read_by) and not self._is_renamed(name))
+
+    def _is_renamed(self, name: str) -> bool:
+        """Whether it is an early operation with an id that the forked step has drawn again."""
+        if _ID_TEXT.sub("*", name) not in self._early_shapes:
+            return False
+        ids = " ".join(
+            entry.result.decode().replace("-", "")
+            for entry in list(self._live.history.entries.values())
+            if entry.key.startswith(self._forked) and UUID_RESULT.fullmatch(entry.result)
+        )
+        return any(part in ids for part in _ID_PARTS.findall(name.lower()))
 
     def _is_reused(self, key: str) -> bool:
         entry = self._live.history.entries.get(key)

@@ -7,7 +7,6 @@ before it read whether it was approved cannot depend on the approval, so both ca
 from __future__ import annotations
 
 import math
-import re
 import zlib
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
@@ -27,12 +26,11 @@ from caxton._envelopes import identity
 from caxton._log import log
 from caxton._protocol import Message, pb
 from caxton.errors import FinalFailure
-from caxton.pydantic_ai._approval_reads import NestedReads, on_read, package
+from caxton.pydantic_ai._approval_reads import UUID_RESULT, NestedReads, on_read, package
 
 _FIELD = "caxton_calls"
 # The approved call shares only some of these, depending on their outcomes.
 _CHOICES = (pb.ENTRY_KIND_VALUE, pb.ENTRY_KIND_SLEEP, pb.ENTRY_KIND_ANY)
-_UUID = re.compile(rb'"[0-9a-f-]{36}"')
 
 # Its arguments are not validated yet, so only an approver can have changed them.
 tool_call: ContextVar[ToolCallPart | None] = ContextVar("caxton_tool_call", default=None)
@@ -172,7 +170,7 @@ class ToolRerun:
     def _kept_choices(self, calls: set[str], first_retry: float) -> set[str]:
         """An id or a winner may have chosen a call, whereas the time must be read again."""
         entries = list(filter(None, map(self._live.history.settled, self._choices.values())))
-        kept = {each.key for each in entries if _UUID.fullmatch(each.result)}
+        kept = {each.key for each in entries if UUID_RESULT.fullmatch(each.result)}
         sleeps = {each.key for each in entries if each.kind == pb.ENTRY_KIND_SLEEP}
         races = [each for each in entries if each.kind == pb.ENTRY_KIND_ANY]
         # A call that is made again may win, and an expired sleep would win any race that is rerun.
