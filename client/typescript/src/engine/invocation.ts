@@ -11,7 +11,7 @@ import type { EffectCall } from "./effect-call.js";
 import { History } from "./history.js";
 import { type Agent, type Item, Journal } from "./journal.js";
 import { escape, KEY_CHARACTERS_MAX, kindName } from "./keys.js";
-import { endedOrAbandoned } from "./losers.js";
+import { endedOrAbandoned, hasLost } from "./losers.js";
 import { StrayOperation } from "./lost-context.js";
 import { OutputWriter } from "./output.js";
 import { Scheduler } from "./scheduler.js";
@@ -111,7 +111,7 @@ export class Invocation {
     }
     this.unwound.set();
     if (!(this.outcome instanceof HandlerExit)) this.#stir();
-    const finishing = this.finish(root);
+    const finishing = this.finish(root, !(this.outcome instanceof Buffer));
     if (finishing) await finishing;
     scheduler.holds++;
     if (!journal.held.done) await this.holding(() => journal.held.wait());
@@ -148,7 +148,7 @@ export class Invocation {
   }
 
   /** Waits for running steps and effects, because a replay might not reach them. */
-  finish(scope: Scope): Promise<void> | undefined {
+  finish(scope: Scope, hasFailed = false): Promise<void> | undefined {
     const { written } = this.scheduler.exchange;
     scope.returned = true;
     if (scope.timers) scope.timers.isRinging = false;
@@ -157,12 +157,11 @@ export class Invocation {
     for (const waiter of scope.waiters) if (waiter.operation?.isLocal === false) waiter.wake();
     this.scheduler.advance(scope);
     for (const operation of scope.running) if (operation.racing) operation.stop();
-    // No replay follows a handler's result, so nothing needs the steps that lost its races.
-    const completed = this.outcome instanceof Buffer;
     const needed = [...scope.running].map((each) => {
-      if (scope.owner || each.kind !== pb.EntryKind.STEP || !each.interest) return each.ended;
-      if (!completed) return endedOrAbandoned(each, this.grant.taskId);
-      return each.interest.lost && !each.inner?.used ? undefined : each.ended;
+      if (each.kind !== pb.EntryKind.STEP) return each.ended;
+      if (hasFailed) return endedOrAbandoned(each, this.grant.taskId);
+      // No replay follows a handler's result, so nothing needs the steps that lost its races.
+      return hasLost(each) ? undefined : each.ended;
     });
     return this.until(scope, ...needed, written);
   }

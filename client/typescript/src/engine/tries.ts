@@ -127,6 +127,7 @@ export class Tries {
   ): Promise<unknown> {
     live.checkLease();
     if (operation.stopped.done) throw new Dropped();
+    operation.isTimed = this.#timeout < Infinity;
     const scope = (operation.inner = new Scope(live, operation));
     const span = startSpan(live, scope, number, mode === "look-up");
     let interruption, failure;
@@ -205,7 +206,7 @@ function inside(
   const call = () => current.run(scope, body, new Call(scope));
   const threw = async (error: unknown) => {
     if (error instanceof HandlerExit) scope.incomplete = true;
-    await live.finish(scope);
+    await live.finish(scope, true);
     throw error;
   };
   const returned = (value: unknown) => {

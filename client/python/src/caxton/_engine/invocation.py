@@ -27,6 +27,7 @@ from caxton._engine.places import START, place
 from caxton._engine.private_loops import watch_private_loops
 from caxton._engine.scheduler import Scheduler
 from caxton._engine.scope import Operation, Scope, Waiter, current_scope
+from caxton._engine.stuck_steps import ended_or_stuck
 from caxton._engine.suspension import Host
 from caxton._engine.thread_hooks import starter, watch_threads
 from caxton._engine.thread_keys import owner_mark, owning_call
@@ -141,6 +142,7 @@ class Invocation:
     async def complete(self, handler: Callable[[], Awaitable[T]]) -> T:
         """Calls the handler's code, and returns with a grant when all its writes are durable."""
         self.root.activity.enter()
+        has_failed = True
         try:
             self.check()
             result = await handler()
@@ -152,9 +154,10 @@ class Invocation:
                 self.observer.returned(result)
             if not self.ended.done:
                 self.end_text(self.root)
+                has_failed = False
             return result
         finally:
-            await self.finish(self.root)
+            await self.finish(self.root, has_failed)
             with self.lock:
                 self.scheduler.holds += 1
                 self.scheduler.advance()
@@ -185,7 +188,7 @@ class Invocation:
                 min(left),
             )
 
-    async def finish(self, scope: Scope) -> None:
+    async def finish(self, scope: Scope, has_failed: bool = False) -> None:
         """Waits for running steps and effects, because a replay might not reach them."""
         scope.returned = True
         self._check_forks(scope)
@@ -196,8 +199,12 @@ class Invocation:
             for operation in running:
                 if operation.racing:
                     operation.abandon()
-        for operation in running:
-            await self.until(scope, operation.ended)
+        ends = [
+            ended_or_stuck(self.scheduler, each, self.grant.task_id) if has_failed else each.ended
+            for each in running
+        ]
+        for ended in ends:
+            await self.until(scope, ended)
         if scope.activity.watched and (written := self.scheduler.exchange.written):
             await self.until(scope, written)
 

@@ -165,6 +165,8 @@ class Operation(Ticket):
     # The task or thread that performs it, unless its caller does.
     job: Job[None] | None = None
     is_writing = False
+    # Its tries have a timeout.
+    is_timed = False
     # Makes a framework's notes durable before the call.
     save_notes: Callable[[], Awaitable[None]] | None = None
     # The write of a fact that a replay needs once it skips this operation's code.

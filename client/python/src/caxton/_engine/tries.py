@@ -102,6 +102,7 @@ class Tries:
         with live.lock:
             if operation.stopped.done:
                 raise Dropped
+            operation.is_timed = self._limit is not None
             scope = operation.inner = Scope(live.history, live.scheduler.advance, operation)
         state, begun = live.guarded_state and _guarded_state(live, operation), time.monotonic()
         contention.calls.add(operation)
@@ -258,4 +259,4 @@ async def _inside(
         finally:
             canceller.finished = True
             scope.owner.stopped._forget(canceller)
-            await live.finish(scope)
+            await live.finish(scope, not scope.succeeded)
