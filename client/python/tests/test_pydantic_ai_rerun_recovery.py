@@ -189,7 +189,7 @@ def test_a_forked_step_pays_once_beside_an_inherited_read(app, id_in):
     assert len(paid) == len(set(paid)) == 2
 
 
-@pytest.mark.parametrize("key", ["deposit-{0}", "charge{0.hex}", "ORDER-{upper:.6}"])
+@pytest.mark.parametrize("key", ["deposit-{0}", "charge{0.hex}", "ORDER-{upper:.6}", "{0!s:.12}"])
 def test_a_forked_steps_new_id_can_name_an_early_call_beside_it(app, key):
     paid = []
 
@@ -217,15 +217,16 @@ def test_a_forked_steps_new_id_can_name_an_early_call_beside_it(app, key):
     assert len(paid) == len(set(paid)) == 2
 
 
-@pytest.mark.parametrize("early", ["nothing", "polls", "a similar key"])
+@pytest.mark.parametrize("early", ["nothing", "polls", "a similar key", "the same id"])
 def test_a_forked_step_can_depend_on_an_inherited_read(app, early):
     async def pay(context: RunContext) -> str:
         run, flag, may_read = current_run(), asyncio.Future(), asyncio.Event()
 
         async def beside():
-            if early == "a similar key":
-                await run.uuid("id")
-                await run.effect("send-100001", lambda _: None)
+            id = await run.uuid("id")
+            name = f"send-{id}" if early == "the same id" else "send"
+            if early in ("a similar key", "the same id"):
+                await run.effect(f"{name}-100001", lambda _: None)
             for number in itertools.count():
                 if early != "polls" or flag.done():
                     break
@@ -234,7 +235,7 @@ def test_a_forked_step_can_depend_on_an_inherited_read(app, early):
                     may_read.set()
             may_read.set()
             await flag
-            return await run.effect("send-100002", lambda _: flag.result())
+            return await run.effect(f"{name}-100002", lambda _: flag.result())
 
         async def read():
             await may_read.wait()

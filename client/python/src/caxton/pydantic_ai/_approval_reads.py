@@ -2,7 +2,6 @@
 
 import hashlib
 import json
-import re
 from collections.abc import Callable, Iterable
 from contextvars import ContextVar
 from copy import deepcopy
@@ -15,13 +14,10 @@ from caxton._engine.invocation import Invocation
 from caxton._engine.markers import record_unordered
 from caxton._engine.scope import Operation
 from caxton._runtime import Promise
+from caxton.pydantic_ai._fork_ids import ForkIds
 
 # These read every field when they copy a context.
 _COPIERS = ("pydantic_ai", "dataclasses")
-UUID_RESULT = re.compile(rb'"[0-9a-f-]{36}"')
-# A key may contain a whole id, or a part that is too long to match by chance.
-_ID_TEXT = re.compile(r"[0-9a-f]{6,}(?:-[0-9a-f]{4,})*", re.IGNORECASE)
-_ID_PARTS = re.compile(r"(?=([0-9a-f]{6}))")
 
 on_read: ContextVar[Callable[[], None] | None] = ContextVar("caxton_approval_read", default=None)
 
@@ -55,7 +51,7 @@ class NestedReads:
             self.read_by = set(note["readers"])
         if self._forked:
             self.read_by = {name for name in self.read_by if self._is_reused(tool + name)}
-        self._early_shapes = {_ID_TEXT.sub("*", name) for name in self._early}
+        self.ids = ForkIds(live.history, self._forked, self._early)
 
     @classmethod
     def of(cls, live: Invocation, tool: str) -> NestedReads:
@@ -70,18 +66,7 @@ class NestedReads:
         name = key.removeprefix(self._tool)
         if name in self._early:
             return name in self.read_by
-        return self._is_reused(key) or (bool(self.read_by) and not self._is_renamed(name))
-
-    def _is_renamed(self, name: str) -> bool:
-        """Whether it is an early operation with an id that the forked step has drawn again."""
-        if _ID_TEXT.sub("*", name) not in self._early_shapes:
-            return False
-        ids = " ".join(
-            entry.result.decode().replace("-", "")
-            for entry in list(self._live.history.entries.values())
-            if entry.key.startswith(self._forked) and UUID_RESULT.fullmatch(entry.result)
-        )
-        return any(part in ids for part in _ID_PARTS.findall(name.lower()))
+        return self._is_reused(key) or (bool(self.read_by) and not self.ids.is_renamed(name))
 
     def _is_reused(self, key: str) -> bool:
         entry = self._live.history.entries.get(key)

@@ -26,7 +26,8 @@ from caxton._envelopes import identity
 from caxton._log import log
 from caxton._protocol import Message, pb
 from caxton.errors import FinalFailure
-from caxton.pydantic_ai._approval_reads import UUID_RESULT, NestedReads, on_read, package
+from caxton.pydantic_ai._approval_reads import NestedReads, on_read, package
+from caxton.pydantic_ai._fork_ids import UUID_RESULT
 
 _FIELD = "caxton_calls"
 # The approved call shares only some of these, depending on their outcomes.
@@ -100,6 +101,8 @@ class ToolRerun:
             self._has_read = True
         if kind in _CHOICES:
             key = first._shared.get(name, [key])[0] if first else key
+            if kind == pb.ENTRY_KIND_VALUE:
+                self._reads.ids.note_value(key)
             if self._is_early(key):
                 self._choices[name] = key
         elif kind == pb.ENTRY_KIND_STEP and done:
