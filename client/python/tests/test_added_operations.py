@@ -6,6 +6,7 @@ import random
 import pytest
 
 from caxton import RetryAfter, Run
+from caxton._engine import stuck_steps
 
 
 def generate(rng):
@@ -28,7 +29,8 @@ def generate(rng):
 @pytest.mark.parametrize(
     "seed", [pytest.param(n, marks=[pytest.mark.long] * (n > 8)) for n in range(1, 101)]
 )
-async def test_a_step_can_wait_for_a_handler_that_has_changed(app, seed):
+async def test_a_step_can_wait_for_a_handler_that_has_changed(app, monkeypatch, seed):
+    monkeypatch.setattr(stuck_steps, "INSERTION_SECONDS", 0.3)
     old, new = generate(rng := random.Random(seed))
     is_awaited, passes, calls = rng.random() < 0.5, [], []
     print(f"seed {seed}: {old} becomes {new}")
@@ -63,3 +65,35 @@ async def test_a_step_can_wait_for_a_handler_that_has_changed(app, seed):
     assert [key for key in first if key in second] == [key for key in second if key in first]
     assert third == second
     assert sorted(calls) == sorted({*first, *second} - {"open", "join"})
+
+
+async def test_a_slow_step_at_the_end_of_a_branch_keeps_the_order_of_the_branches(app):
+    passes, paid = [], []
+
+    @app.task
+    async def changing(run: Run):
+        seen, has_begun = [], asyncio.Event()
+
+        async def ann():
+            await run.step("a", int)
+            has_begun.set()
+            if passes:
+                await run.step("x", asyncio.sleep, 0.5)
+            seen.append("ann")
+
+        async def bob():
+            await run.step("b1", has_begun.wait)
+            if passes:
+                await run.step("y", int)
+            await run.step("b2", int)
+            seen.append("bob")
+
+        await asyncio.gather(ann(), bob())
+        await run.effect(f"pay-{seen[0]}", lambda _: paid.append(seen[0]))
+        passes.append(seen)
+        if len(passes) < 3:
+            raise RetryAfter(0)
+
+    async with app.worker():
+        await changing.call()
+    assert (passes, paid) == ([["ann", "bob"]] * 3, ["ann"])

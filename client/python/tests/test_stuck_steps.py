@@ -79,3 +79,18 @@ async def test_a_slow_step_that_is_not_stuck_finishes(app, slow):
 
     await assert_fails(app, pipeline)
     assert finished == [slow]
+
+
+async def test_a_step_keeps_its_timeout_if_the_handler_fails_before_it_begins(app):
+    finished = []
+
+    @app.task
+    async def pipeline(run: Run):
+        async def work():
+            finished.append(await asyncio.sleep(1.5))
+
+        await run.start_step("slow", work, timeout=60)
+        raise FinalFailure("the producer broke")
+
+    await assert_fails(app, pipeline)
+    assert finished

@@ -2,7 +2,10 @@
 import assert from "node:assert/strict";
 import { RetryAfter } from "caxton-sdk";
 import * as fc from "fast-check";
+import { patience } from "../dist/engine/stuck-steps.js";
 import { cases, gate } from "./serving.js";
+
+patience.insertionMillis = 300;
 
 const RUNS = { seed: 1, numRuns: process.env.CAXTON_LONG_TESTS ? 200 : 20 };
 

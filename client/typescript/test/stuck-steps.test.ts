@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { FinalFailure, type Run } from "caxton-sdk";
-import { patience } from "../dist/engine/losers.js";
+import { patience } from "../dist/engine/stuck-steps.js";
 import { cases, gate } from "./serving.js";
 
 patience.millis = 500;

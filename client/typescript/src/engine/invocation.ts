@@ -11,12 +11,12 @@ import type { EffectCall } from "./effect-call.js";
 import { History } from "./history.js";
 import { type Agent, type Item, Journal } from "./journal.js";
 import { escape, KEY_CHARACTERS_MAX, kindName } from "./keys.js";
-import { endedOrAbandoned, hasLost } from "./losers.js";
 import { StrayOperation } from "./lost-context.js";
 import { OutputWriter } from "./output.js";
 import { Scheduler } from "./scheduler.js";
 import { current, Operation, outside, Scope } from "./scope.js";
 import { inCallersTrace } from "./spans.js";
+import { endedOrAbandoned, hasLost } from "./stuck-steps.js";
 import type { Host } from "./suspension.js";
 import { afterTools } from "./unwinding.js";
 
@@ -159,7 +159,7 @@ export class Invocation {
     for (const operation of scope.running) if (operation.racing) operation.stop();
     const needed = [...scope.running].map((each) => {
       if (each.kind !== pb.EntryKind.STEP) return each.ended;
-      if (hasFailed) return endedOrAbandoned(each, this.grant.taskId);
+      if (hasFailed) return endedOrAbandoned(each, this.grant.taskId, this.host);
       // No replay follows a handler's result, so nothing needs the steps that lost its races.
       return hasLost(each) ? undefined : each.ended;
     });

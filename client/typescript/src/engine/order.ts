@@ -34,6 +34,8 @@ export interface Ticket {
   displaces?: string;
   /** Its origin has been sent, and can no longer change. */
   isPlaced?: boolean;
+  /** An inserted step that has held back the other outcomes for too long. */
+  isOverdue?: boolean;
 }
 
 /** Why nothing can be delivered. The values are bits. */
@@ -89,6 +91,8 @@ export class DeliveryQueue<T extends Ticket> {
   #inserted?: Set<T>;
   /** The waits that began beside inserted calls. They compete with those, but delay nothing. */
   #added?: Set<T>;
+  /** The inserted steps for which the scheduler has not yet started a timer. */
+  newSteps?: T[];
   #replaying: boolean;
   #patience: number;
   #patienceMax = PATIENCE_MILLIS;
@@ -269,12 +273,9 @@ export class DeliveryQueue<T extends Ticket> {
     return this.next(outsideWait);
   }
 
-  /** A running step that no missing entry can follow may itself be waiting for `head`. */
+  /** An overdue step that no missing entry can follow may itself be waiting for `head`. */
   #postponeSteps(head: T): void {
-    const steps = [...this.#inserted!].filter(
-      ({ key, kind, isPlaced }) =>
-        kind === pb.EntryKind.STEP && !isPlaced && !this.history.entries.has(key),
-    );
+    const steps = [...this.#inserted!].filter((each) => each.isOverdue && !each.isPlaced);
     if (!steps.length) return;
     const { turn: began, lagMillis } = this.history.known(head.key).origin;
     while (!lagMillis && hasPassed(this.#missing(), began)) this.#pass(head);
@@ -463,6 +464,7 @@ export class DeliveryQueue<T extends Ticket> {
         if (missing && this.#displaces(ticket, missing)) ticket.displaces = missing.key;
         else if (ticket.kind === pb.EntryKind.EFFECT) ticket.displaces = this.#rivalOf(ticket);
         this.#insert(ticket, this.#position + 1, this.history.seen + 1);
+        if (ticket.kind === pb.EntryKind.STEP) (this.newSteps ??= []).push(ticket);
       }
       ticket.admitted?.set();
     }

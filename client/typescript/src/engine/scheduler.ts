@@ -12,6 +12,7 @@ import { recordPassed } from "./markers.js";
 import { NativeJobs } from "./native-jobs.js";
 import { Stall } from "./order.js";
 import { type Operation, outside, type Scope } from "./scope.js";
+import { limitInsertion } from "./stuck-steps.js";
 import { hasRunningCode, type Host, type Pause, Pin, terms } from "./suspension.js";
 import { Timers } from "./timers.js";
 
@@ -188,6 +189,8 @@ export class Scheduler {
       if (!over && !mayWake && scope.queue.backlog) return this.advance(scope);
       if (!over && scope.timers?.replayNext()) return this.advance(scope);
       const next = over ? Stall.IDLE : scope.queue.next(!scope.returned);
+      for (const step of scope.queue.newSteps?.splice(0) ?? [])
+        void outside(() => limitInsertion(step, this.closed, () => this.advance(scope)));
       if (typeof next === "object") return this.#deliver(next);
       if (next === Stall.IDLE) {
         this.#unsettled.delete(scope);

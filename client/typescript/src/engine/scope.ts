@@ -173,6 +173,7 @@ export class Operation implements Ticket {
   admitted?: Latch;
   displaces?: string;
   isPlaced?: boolean;
+  isOverdue?: boolean;
   /** Its tries have a timeout. */
   isTimed?: boolean;
   /** The try that is running. */

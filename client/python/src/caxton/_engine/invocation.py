@@ -199,6 +199,8 @@ class Invocation:
             for operation in running:
                 if operation.racing:
                     operation.abandon()
+        # A stopping worker has its own limit.
+        has_failed &= self._host.stops_at() == math.inf
         ends = [
             ended_or_stuck(self.scheduler, each, self.grant.task_id) if has_failed else each.ended
             for each in running

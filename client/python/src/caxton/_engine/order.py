@@ -45,6 +45,8 @@ class Ticket:
     precedes_timeout = False
     # Its origin has been sent, and can no longer change.
     is_placed = False
+    # An inserted step that has held back the other outcomes for too long.
+    is_overdue = False
     kind: int
 
     def __init__(self, key: str) -> None:
@@ -117,6 +119,8 @@ class DeliveryQueue(Generic[T]):
         self._inserted: set[T] = set()
         # The waits that began beside inserted calls. They compete with those, but delay nothing.
         self._added: set[T] = set()
+        # The inserted steps for which the scheduler has not yet started a timer.
+        self.new_steps: list[T] = []
         self.position = 0
         # The last outcome that any code has observed, apart from those with `is_timeout`.
         self.last_result = 0
@@ -282,16 +286,11 @@ class DeliveryQueue(Generic[T]):
         return self.next(outside_wait)
 
     def _postpone_steps(self, head: T, number: int, outside_wait: Callable[[], float]) -> None:
-        """A running step that no missing entry can follow may itself be waiting for `head`."""
-        entries = self._history.entries
-        steps = [
-            each
-            for each in self._inserted
-            if each.kind == pb.ENTRY_KIND_STEP and not each.is_placed and each.key not in entries
-        ]
-        if not steps:
+        """An overdue step that no missing entry can follow may itself be waiting for `head`."""
+        if not (steps := [e for e in self._inserted if e.is_overdue and not e.is_placed]):
             return
-        began = 0 if entries[head.key].origin.lag_millis else entries[head.key].origin.turn
+        origin = self._history.entries[head.key].origin
+        began = 0 if origin.lag_millis else origin.turn
         while (missing := self.missing()) and 0 < missing.outcome < began:
             self._pass(head, bool(outside_wait()))
         for step in steps:
@@ -497,6 +496,8 @@ class DeliveryQueue(Generic[T]):
                 ticket.origin.turn = self.position + 1
                 ticket.origin.inserted_at = self._history.seen + 1
                 self._inserted.add(ticket)
+                if ticket.kind == pb.ENTRY_KIND_STEP:
+                    self.new_steps.append(ticket)
             assert ticket.admitted
             ticket.admitted.set(None)
 

@@ -5,7 +5,7 @@ import math
 import threading
 import time
 
-from caxton._engine import markers, suspension
+from caxton._engine import markers, stuck_steps, suspension
 from caxton._engine.blocked_loops import CHECK_SECONDS, BlockedLoops
 from caxton._engine.exchange import Exchange
 from caxton._engine.gridlock import POLL_SECONDS, gridlock
@@ -212,6 +212,8 @@ class Scheduler:
             if scope.ticks and scope.ticks.replay_next(position):
                 continue
             operation = queue.next(scope.outside_wait)
+            while queue.new_steps:
+                start_io(stuck_steps.limit_insertion(self, queue.new_steps.pop()))
             if operation is Stall.IDLE:
                 break
             if operation is Stall.BEHIND:

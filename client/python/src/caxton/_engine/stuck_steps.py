@@ -1,21 +1,32 @@
-"""Failed code waits for its steps, so that they are not repeated. One may be waiting for it too."""
+"""A step may be waiting for the code that started it, so every wait for a step has a limit."""
 
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
-from caxton._engine.scheduler import Scheduler
 from caxton._engine.scope import Operation
 from caxton._log import log
 from caxton._protocol import pb
 from caxton._runtime import Promise, start_io
 
+if TYPE_CHECKING:
+    from caxton._engine.scheduler import Scheduler
+
+INSERTION_SECONDS = 60.0
 # The clients of model providers wait as long.
 PATIENCE_SECONDS = 600.0
 _LOOKS = 20
 
 
+async def limit_insertion(scheduler: Scheduler, step: Operation) -> None:
+    """An inserted step holds back the other outcomes, which keeps the order of their branches."""
+    await step.ended.wait_or(scheduler.closed, seconds=INSERTION_SECONDS)
+    if not (step.ended.done or step.is_timed):
+        step.is_overdue = True
+        scheduler.advance(step.scope)
+
+
 def ended_or_stuck(scheduler: Scheduler, operation: Operation, task_id: str) -> Promise[Any]:
-    """Returns a promise that is set when the operation has ended, or is not worth waiting for."""
-    if operation.kind != pb.ENTRY_KIND_STEP or operation.is_timed:
+    """Failed code waits for the returned promise, so that a retry need not repeat the call."""
+    if operation.kind != pb.ENTRY_KIND_STEP:
         return operation.ended
     over: Promise[None] = Promise()
     operation.ended.on_done(lambda: over.set(None))
@@ -30,10 +41,10 @@ async def _watch(scheduler: Scheduler, step: Operation, task_id: str, over: Prom
         if await over.wait(PATIENCE_SECONDS / _LOOKS) or step.scope.closed:
             return
         with scheduler.lock:
-            is_working = history.seen != seen or any(
-                each.key.startswith(prefix) and (each.kind != pb.ENTRY_KIND_STEP or each.is_timed)
-                for each in scheduler.operations.values()
-            )
+            nested = [each for key, each in scheduler.operations.items() if key.startswith(prefix)]
+        is_working = history.seen != seen or any(
+            each.kind != pb.ENTRY_KIND_STEP or each.is_timed for each in (step, *nested)
+        )
         seen, quiet_looks = history.seen, 0 if is_working else quiet_looks + 1
     log.warning(
         "run %s stops waiting for step '%s', because the code that started it has failed. "

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.caxton.client.agent.RetryAfter;
 import io.caxton.client.durable.DurableRun;
+import io.caxton.client.durable.Worker;
+import io.caxton.client.durable.WorkflowHandler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,15 +16,18 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Generated code changes keep a run's order, beside a step that waits for the handler. */
+@Tag("long")
 class AddedOperationsTest extends WorkflowTestBase {
+  private static final int RUNS = 30;
+
   /** A key starts with "s" for a step, or with "e" for an effect. */
   private static String key(Random random, String name) {
     return (random.nextBoolean() ? "s" : "e") + name;
@@ -55,7 +60,7 @@ class AddedOperationsTest extends WorkflowTestBase {
     return changed;
   }
 
-  private List<String> pass(DurableRun run, List<List<String>> branches) throws Exception {
+  private static List<String> pass(DurableRun run, List<List<String>> branches, List<String> calls) throws Exception {
     List<String> seen = new CopyOnWriteArrayList<>();
     var opened = new CompletableFuture<String>();
     var job =
@@ -70,8 +75,8 @@ class AddedOperationsTest extends WorkflowTestBase {
               switch (key.charAt(0)) {
                 case 'o' -> opened.complete("");
                 case 'j' -> job.get();
-                case 's' -> run.step(key, String.class, () -> note(key));
-                default -> run.effect(key, String.class, call -> note(key));
+                case 's' -> run.step(key, Boolean.class, () -> calls.add(key));
+                default -> run.effect(key, Boolean.class, call -> calls.add(key));
               }
               seen.add(key);
             }
@@ -93,49 +98,57 @@ class AddedOperationsTest extends WorkflowTestBase {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {1, 2, 3, 4})
-  void shouldLetAStepWaitForAHandlerThatHasChanged(int seed) throws Exception {
-    // Consecutive seeds give Random similar first values.
-    var random = new Random(new Random(seed).nextLong());
+  private record Program(
+      List<List<String>> old,
+      List<List<String>> changed,
+      List<List<String>> passes,
+      List<String> calls) {}
+
+  private static Program program(Random random) {
     List<List<String>> old = generate(random);
-    List<List<String>> changed = change(random, old);
-    System.out.printf("seed %d: %s becomes %s%n", seed, old, changed);
-    List<List<String>> passes = new CopyOnWriteArrayList<>();
-    start(
-            (run, input) -> {
-              passes.add(pass(run, passes.isEmpty() ? old : changed));
-              if (passes.size() < 3) {
-                throw RetryAfter.failure(Duration.ZERO, "replay");
-              }
-              return "";
-            })
-        .result(PATIENCE);
-    List<String> first = passes.get(0);
-    List<String> second = passes.get(1);
+    return new Program(
+        old, change(random, old), new CopyOnWriteArrayList<>(), new CopyOnWriteArrayList<>());
+  }
+
+  /** The runs overlap, because most of them wait a minute for the step. */
+  @Test
+  @Timeout(value = 10, unit = TimeUnit.MINUTES)
+  void shouldLetAStepWaitForAHandlerThatHasChanged() throws Exception {
+    long seed = Long.getLong("caxton.seed", 1);
+    System.out.println("seed " + seed);
+    var random = new Random(seed);
+    List<Program> programs = Stream.generate(() -> program(random)).limit(RUNS).toList();
+    WorkflowHandler<String, String> handler =
+        (run, index) -> {
+          Program program = programs.get(Integer.parseInt(index));
+          List<List<String>> passes = program.passes;
+          passes.add(pass(run, passes.isEmpty() ? program.old : program.changed, program.calls));
+          if (passes.size() < 3) {
+            throw RetryAfter.failure(Duration.ZERO, "replay");
+          }
+          return "";
+        };
+    closing(Worker.builder(client).cachedRuns(0).concurrency(RUNS).handle(FLOW, handler).start());
+    var handles = IntStream.range(0, RUNS).mapToObj(n -> FLOW.submit(client, "" + n)).toList();
+    for (int n = 0; n < RUNS; n++) {
+      System.out.println(programs.get(n).old + " becomes " + programs.get(n).changed);
+      handles.get(n).result(Duration.ofMinutes(5));
+      check(programs.get(n));
+    }
+  }
+
+  private static void check(Program program) {
+    List<String> first = program.passes.get(0);
+    List<String> second = program.passes.get(1);
     assertThat(second).containsSubsequence(first.stream().filter(second::contains).toList());
     // Threads that begin with "open" do so in any order.
-    assertThat(passes.get(2)).containsSubsequence(withoutOpen(second));
-    assertThat(calls)
+    assertThat(program.passes.get(2))
+        .containsSubsequence(second.stream().filter(key -> !key.equals("open")).toList());
+    assertThat(program.calls)
         .containsExactlyInAnyOrderElementsOf(
             Stream.concat(first.stream(), second.stream())
                 .distinct()
                 .filter(key -> !List.of("open", "join").contains(key))
                 .toList());
-  }
-
-  private static List<String> withoutOpen(List<String> keys) {
-    return keys.stream().filter(key -> !key.equals("open")).toList();
-  }
-
-  static IntStream moreSeeds() {
-    return IntStream.rangeClosed(5, 34);
-  }
-
-  @Tag("long")
-  @ParameterizedTest
-  @MethodSource("moreSeeds")
-  void shouldDoSoForMoreSeeds(int seed) throws Exception {
-    shouldLetAStepWaitForAHandlerThatHasChanged(seed);
   }
 }

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
  */
 final class DeliveryQueue {
   private static final long TIMEOUT_MILLIS_MIN = 250;
+  private static final long INSERTION_MILLIS_MAX = 60_000;
 
   enum Status {
     DELIVERED,
@@ -295,12 +296,9 @@ final class DeliveryQueue {
         && expected.isBehind(missing, waits.stream().anyMatch(expiredWaits::awaits));
   }
 
-  /** A running step that no missing entry can follow may itself be waiting for {@code head}. */
+  /** An overdue step that no missing entry can follow may itself be waiting for {@code head}. */
   private void postponeSteps(Operation head) {
-    List<Operation> steps =
-        inserted.stream()
-            .filter(each -> each.isStep() && !each.placed && !history.entries.containsKey(each.key))
-            .toList();
+    List<Operation> steps = inserted.stream().filter(each -> each.overdue && !each.placed).toList();
     if (steps.isEmpty()) {
       return;
     }
@@ -364,6 +362,9 @@ final class DeliveryQueue {
                 .setInsertedAt(history.seen + 1)
                 .build();
         inserted.add(operation);
+        if (operation.isStep()) {
+          Threads.after(INSERTION_MILLIS_MAX, operation.ended, operation::markOverdue);
+        }
       }
       operation.admitted.complete(null);
     }

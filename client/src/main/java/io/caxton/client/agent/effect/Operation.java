@@ -25,6 +25,9 @@ public final class Operation {
   /** Its origin has been sent, and can no longer change. */
   boolean placed;
 
+  /** An inserted step that has held back the other outcomes for too long. */
+  boolean overdue;
+
   /** The number of its outcome, or 0 until that is known. */
   int number;
 
@@ -111,6 +114,15 @@ public final class Operation {
               }
             });
     return left;
+  }
+
+  void markOverdue() {
+    synchronized (scope.live.lock) {
+      if (!ended.isDone() && !timed) {
+        overdue = true;
+        scope.live.scheduler.advance(scope);
+      }
+    }
   }
 
   boolean hasCode() {

@@ -1,19 +1,36 @@
-// Failed code waits for its steps, so that a resume need not repeat them. A step that has lost
-// `Promise.race`, or that waits for the failed code, may never end, so that wait has a limit.
+// A step that has lost `Promise.race`, or that waits for the code that started it, may never end.
+// Every wait for a step therefore has a limit.
 import { warn } from "../failures.js";
 import { Latch } from "../latch.js";
 import { pb } from "../protocol/index.js";
 import { now } from "../time.js";
 import { type Operation, outside } from "./scope.js";
+import type { Host } from "./suspension.js";
 
 const GRACE_MILLIS = 10_000;
-/** For a step without a deadline. The clients of model providers wait as long. Tests lower it. */
-export const patience = { millis: 600_000 };
+/** For steps without a deadline. Tests lower them. */
+export const patience = {
+  /** The clients of model providers wait as long. */
+  millis: 600_000,
+  insertionMillis: 60_000,
+};
 const LOOK_MILLIS = 1000;
 
-/** Returns a latch that is set when the step has ended, or is no longer worth waiting for. */
-export function endedOrAbandoned(step: Operation, runId: string): Latch {
-  return Latch.of(outside(() => watch(step, runId)));
+/** An inserted step holds back the other outcomes, which keeps the order of their branches. */
+export async function limitInsertion(
+  step: Operation,
+  closed: Latch,
+  advance: () => void,
+): Promise<void> {
+  await step.ended.wait(patience.insertionMillis, closed);
+  if (step.ended.done || step.isTimed) return;
+  step.isOverdue = true;
+  advance();
+}
+
+/** Failed code waits for the returned latch, so that a resume need not repeat the step. */
+export function endedOrAbandoned(step: Operation, runId: string, host: Host): Latch {
+  return Latch.of(outside(() => watch(step, runId, host)));
 }
 
 /** Whether the step itself has lost a race of the handler, and has no operations inside it. */
@@ -21,7 +38,7 @@ export function hasLost({ scope, interest, inner }: Operation): boolean {
   return !scope.owner && Boolean(interest?.lost) && !inner?.used;
 }
 
-async function watch(step: Operation, runId: string): Promise<void> {
+async function watch(step: Operation, runId: string, host: Host): Promise<void> {
   const { scope } = step;
   const { history } = scope.invocation;
   let [lostAt, workedAt, seen] = [now(), now(), history.seen];
@@ -31,7 +48,9 @@ async function watch(step: Operation, runId: string): Promise<void> {
       return warn(
         `run ${runId} stops waiting for step '${step.key}', which has lost a race. A resume repeats it`,
       );
-    if (history.seen !== seen || isWorking(step)) [workedAt, seen] = [now(), history.seen];
+    // A stopping worker has its own limit.
+    if (history.seen !== seen || isWorking(step) || host.stopsAt < Infinity)
+      [workedAt, seen] = [now(), history.seen];
     if (now() - workedAt > patience.millis)
       return warn(
         `run ${runId} stops waiting for step '${step.key}', because the code that started it has failed. ` +
@@ -41,8 +60,9 @@ async function watch(step: Operation, runId: string): Promise<void> {
 }
 
 function isWorking({ kind, isTimed, inner }: Operation): boolean {
-  if (kind !== pb.EntryKind.STEP || isTimed) return true;
-  return Boolean(inner?.used) && [...inner!.queue.open].some(isWorking);
+  // Between its tries, a step has no inner scope.
+  if (kind !== pb.EntryKind.STEP || isTimed || !inner) return true;
+  return inner.used && [...inner.queue.open].some(isWorking);
 }
 
 function untilDeadline({ scope, origin, interest }: Operation): number {
