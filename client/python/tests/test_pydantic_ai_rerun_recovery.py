@@ -189,9 +189,14 @@ def test_a_forked_step_pays_once_beside_an_inherited_read(app, id_in):
     assert len(paid) == len(set(paid)) == 2
 
 
-@pytest.mark.parametrize("key", ["deposit-{0}", "charge{0.hex}", "ORDER-{upper:.6}", "{0!s:.12}"])
-def test_a_forked_steps_new_id_can_name_an_early_call_beside_it(app, key):
-    paid = []
+@pytest.mark.parametrize(
+    "key", ["deposit-{0}", "charge{0.hex}", "ORDER-{upper:.6}", "{0!s:.12}", "{0.hex:.8}-de"]
+)
+def test_a_forked_steps_new_id_can_name_an_early_call_beside_it(app, monkeypatch, key):
+    # The fork's id continues with the text that follows its part in the last key.
+    paid, ids = [], ["0a1b2c3d-4e5f-4a7b-8c9d-0e1f2a3b4c5d", "9f8e7d6c-de5b-4493-a2b1-c0d9e8f7a6b5"]
+    monkeypatch.setattr("caxton.run.run.uuid4", partial(next, iter(ids)))
+    monkeypatch.setattr("caxton._engine.stuck_steps.INSERTION_SECONDS", 0.3)
 
     async def pay(context: RunContext) -> str:
         run, drawn, has_read = current_run(), asyncio.Future(), asyncio.Event()
@@ -217,7 +222,9 @@ def test_a_forked_steps_new_id_can_name_an_early_call_beside_it(app, key):
     assert len(paid) == len(set(paid)) == 2
 
 
-@pytest.mark.parametrize("early", ["nothing", "polls", "a similar key", "the same id"])
+@pytest.mark.parametrize(
+    "early", ["nothing", "polls", "a similar key", "the same id", "another id"]
+)
 def test_a_forked_step_can_depend_on_an_inherited_read(app, early):
     async def pay(context: RunContext) -> str:
         run, flag, may_read = current_run(), asyncio.Future(), asyncio.Event()
@@ -227,6 +234,9 @@ def test_a_forked_step_can_depend_on_an_inherited_read(app, early):
             name = f"send-{id}" if early == "the same id" else "send"
             if early in ("a similar key", "the same id"):
                 await run.effect(f"{name}-100001", lambda _: None)
+            if early == "another id":
+                await run.effect(f"send-{id}-100002", lambda _: None)
+                name = f"send-{await run.uuid('other')}"
             for number in itertools.count():
                 if early != "polls" or flag.done():
                     break

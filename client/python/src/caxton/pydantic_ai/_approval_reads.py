@@ -14,7 +14,7 @@ from caxton._engine.invocation import Invocation
 from caxton._engine.markers import record_unordered
 from caxton._engine.scope import Operation
 from caxton._runtime import Promise
-from caxton.pydantic_ai._fork_ids import ForkIds
+from caxton.pydantic_ai._fork_ids import ForkIds, ids_of
 
 # These read every field when they copy a context.
 _COPIERS = ("pydantic_ai", "dataclasses")
@@ -39,6 +39,7 @@ class NestedReads:
         # The steps that were then running and that this fork repeats, and the names before it.
         self._forked: tuple[str, ...] = ()
         self._early: set[str] = set()
+        ids: dict[str, str] = {}
         while entry := live.history.entries.get(self._next_key()):
             self._count += 1
             if isinstance(note := json.loads(entry.result), list):
@@ -48,10 +49,11 @@ class NestedReads:
             self._forked = tuple(key.rpartition("/")[0] + "/" for key in dropped)
             self.first = None if self._forked else note["candidates"]
             self._early = set().union(*note["candidates"])
-            self.read_by = set(note["readers"])
+            self.read_by, ids = set(note["readers"]), note["ids"]
         if self._forked:
             self.read_by = {name for name in self.read_by if self._is_reused(tool + name)}
-        self.ids = ForkIds(live.history, self._forked, self._early)
+        self.ids = ForkIds(live.history, tool, self._forked, ids)
+        self._early_lower = {name.lower() for name in self._early}
 
     @classmethod
     def of(cls, live: Invocation, tool: str) -> NestedReads:
@@ -66,7 +68,9 @@ class NestedReads:
         name = key.removeprefix(self._tool)
         if name in self._early:
             return name in self.read_by
-        return self._is_reused(key) or (bool(self.read_by) and not self.ids.is_renamed(name))
+        if self._is_reused(key):
+            return True
+        return bool(self.read_by) and self._early_lower.isdisjoint(self.ids.earlier_names(name))
 
     def _is_reused(self, key: str) -> bool:
         entry = self._live.history.entries.get(key)
@@ -95,6 +99,7 @@ class NestedReads:
                 "witnesses": list(notes),
                 "readers": sorted(self.read_by),
                 "candidates": candidates,
+                "ids": ids_of(self._live.history, candidates[1]),
             }
             self.first = deepcopy(candidates)
         vars(self._live)["approval_reads"][self._tool] = self
