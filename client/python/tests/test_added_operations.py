@@ -32,7 +32,8 @@ def generate(rng):
 async def test_a_step_can_wait_for_a_handler_that_has_changed(app, monkeypatch, seed):
     monkeypatch.setattr(stuck_steps, "INSERTION_SECONDS", 0.3)
     old, new = generate(rng := random.Random(seed))
-    is_awaited, passes, calls = rng.random() < 0.5, [], []
+    # A branch that joins a task looks like the end of a race, which may change the order.
+    is_awaited, passes, calls = len(old) == 1 and rng.random() < 0.5, [], []
     print(f"seed {seed}: {old} becomes {new}")
 
     @app.task
@@ -97,3 +98,30 @@ async def test_a_slow_step_at_the_end_of_a_branch_keeps_the_order_of_the_branche
     async with app.worker():
         await changing.call()
     assert (passes, paid) == ([["ann", "bob"]] * 3, ["ann"])
+
+
+@pytest.mark.parametrize("change", ["shorter branch", "renamed step"])
+async def test_a_waiting_step_does_not_keep_a_replay_behind_a_removed_one(app, monkeypatch, change):
+    monkeypatch.setattr(stuck_steps, "INSERTION_SECONDS", 0.2)
+    monkeypatch.setattr(stuck_steps, "PATIENCE_SECONDS", 0.4)
+    passes = []
+
+    @app.task
+    async def changing(run: Run):
+        opened = asyncio.Event()
+        is_renamed = change == "renamed step"
+        has_job = passes or is_renamed
+        job = await run.start_step(f"beside{bool(passes)}", opened.wait) if has_job else None
+        a = run.step("a", int)
+        removed = [] if passes or is_renamed else [run.step("b", asyncio.sleep, 0.2)]
+        await asyncio.gather(a, *removed)
+        opened.set()
+        if job:
+            await job.result()
+        passes.append(await run.uuid("id"))
+        if len(passes) < 3:
+            raise RetryAfter(0)
+
+    async with app.worker():
+        await (await changing.submit()).result(timeout=30)
+    assert len(set(passes)) == 1

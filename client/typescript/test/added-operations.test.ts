@@ -33,6 +33,22 @@ const PROGRAMS = fc
   .map((numbers) => generate((limit) => numbers.pop()! % limit));
 
 cases(0, {
+  async "long: a waiting step does not keep a replay behind a removed one"({ call }) {
+    const { millis } = patience;
+    patience.millis = 600;
+    const ids = new Set<string>();
+    await call(async (run) => {
+      const { open, opened } = gate();
+      const job = await run.startStep(run.attempt > 1 ? "new" : "old", () => opened);
+      await run.step("a", () => 1);
+      open();
+      await job.result();
+      ids.add(await run.uuid("id"));
+      if (run.attempt < 3) throw new RetryAfter(0);
+    }).finally(() => (patience.millis = millis));
+    assert.equal(ids.size, 1);
+  },
+
   async "a step can wait for a handler that has changed"({ call }) {
     const check = async ({ old, changed, isAwaited }: ReturnType<typeof generate>) => {
       const passes: string[][] = [];

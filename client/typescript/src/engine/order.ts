@@ -36,6 +36,8 @@ export interface Ticket {
   isPlaced?: boolean;
   /** An inserted step that has held back the other outcomes for too long. */
   isOverdue?: boolean;
+  /** It has done so for much longer, so the missing entries are probably not waiting for it. */
+  isStuck?: boolean;
 }
 
 /** Why nothing can be delivered. The values are bits. */
@@ -283,7 +285,7 @@ export class DeliveryQueue<T extends Ticket> {
       if (!this.#missing()) {
         this.#inserted!.delete(step);
         step.origin.insertedAt = 0;
-      } else if (this.missingTurn > head.number!) {
+      } else if (this.missingTurn > head.number! || step.isStuck) {
         step.origin.turn = Math.max(step.origin.turn, head.number! + 1);
       }
     }

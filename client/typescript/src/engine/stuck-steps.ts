@@ -22,10 +22,12 @@ export async function limitInsertion(
   closed: Latch,
   advance: () => void,
 ): Promise<void> {
-  await step.ended.wait(patience.insertionMillis, closed);
-  if (step.ended.done || step.isTimed) return;
-  step.isOverdue = true;
-  advance();
+  for (const millis of [patience.insertionMillis, patience.millis - patience.insertionMillis]) {
+    await step.ended.wait(millis, closed);
+    if (step.ended.done || step.isTimed) return;
+    [step.isOverdue, step.isStuck] = [true, step.isOverdue];
+    advance();
+  }
 }
 
 /** Failed code waits for the returned latch, so that a resume need not repeat the step. */
@@ -54,7 +56,7 @@ async function watch(step: Operation, runId: string, host: Host): Promise<void> 
     if (now() - workedAt > patience.millis)
       return warn(
         `run ${runId} stops waiting for step '${step.key}', because the code that started it has failed. ` +
-          "A retry repeats it. Give a slow step a timeout, and end a step's wait in a finally block",
+          "A retry repeats it. Give a slow step a timeout, and let no step wait for the handler",
       );
   }
 }

@@ -47,6 +47,8 @@ class Ticket:
     is_placed = False
     # An inserted step that has held back the other outcomes for too long.
     is_overdue = False
+    # It has done so for much longer, so the missing entries are probably not waiting for it.
+    is_stuck = False
     kind: int
 
     def __init__(self, key: str) -> None:
@@ -296,7 +298,7 @@ class DeliveryQueue(Generic[T]):
         for step in steps:
             if not missing:
                 self.reinstate(step)
-            elif missing.origin.turn > number:
+            elif missing.origin.turn > number or step.is_stuck:
                 step.origin.turn = max(step.origin.turn, number + 1)
 
     def _take_inserted(self, turn: int, outside_wait: Callable[[], float]) -> T | Stall:

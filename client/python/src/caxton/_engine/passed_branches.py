@@ -43,8 +43,6 @@ class PassedBranches:
         # Another call from one of these is the same addition in another item.
         self._added_sites: set[int] = set()
         self._insertions: set[int] = set()
-        # What was begun in the turn of an insertion cannot depend on the outcomes that it passes.
-        self._inserted_turn = -1
         self._by_outcome: dict[int, str] = {}
         # For each passed key, the turn after which entries may depend on it.
         self._turns: dict[str, int] = {}
@@ -68,7 +66,6 @@ class PassedBranches:
             self._insertions.clear()
             self._added_sites.clear()
         self._added_sites.add(origin.site)
-        self._inserted_turn = origin.turn
         if origin.inserted_at >= self._history.last_turn:
             self._insertions.add(origin.inserted_at)
 
@@ -97,9 +94,7 @@ class PassedBranches:
 
     def began(self, site: int, key: str) -> None:
         recorded = self._history.entries.get(key)
-        if recorded and (
-            recorded.origin.turn <= self._first or recorded.origin.turn == self._inserted_turn
-        ):
+        if recorded and recorded.origin.turn <= self._first:
             return
         self.joined |= self.observer not in (0, site)
         if self.joined and recorded and recorded.kind in _WAITS:

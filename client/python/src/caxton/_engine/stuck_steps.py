@@ -18,9 +18,11 @@ _LOOKS = 20
 
 async def limit_insertion(scheduler: Scheduler, step: Operation) -> None:
     """An inserted step holds back the other outcomes, which keeps the order of their branches."""
-    await step.ended.wait_or(scheduler.closed, seconds=INSERTION_SECONDS)
-    if not (step.ended.done or step.is_timed):
-        step.is_overdue = True
+    for seconds in (INSERTION_SECONDS, PATIENCE_SECONDS - INSERTION_SECONDS):
+        await step.ended.wait_or(scheduler.closed, seconds=seconds)
+        if step.ended.done or step.is_timed:
+            return
+        step.is_overdue, step.is_stuck = True, step.is_overdue
         scheduler.advance(step.scope)
 
 
@@ -35,21 +37,25 @@ def ended_or_stuck(scheduler: Scheduler, operation: Operation, task_id: str) -> 
 
 
 async def _watch(scheduler: Scheduler, step: Operation, task_id: str, over: Promise[None]) -> None:
-    history, prefix = step.scope.history, step.key + "/"
+    history = step.scope.history
     seen, quiet_looks = history.seen, 0
     while quiet_looks < _LOOKS:
         if await over.wait(PATIENCE_SECONDS / _LOOKS) or step.scope.closed:
             return
         with scheduler.lock:
-            nested = [each for key, each in scheduler.operations.items() if key.startswith(prefix)]
-        is_working = history.seen != seen or any(
-            each.kind != pb.ENTRY_KIND_STEP or each.is_timed for each in (step, *nested)
-        )
+            is_working = history.seen != seen or _is_working(step)
         seen, quiet_looks = history.seen, 0 if is_working else quiet_looks + 1
     log.warning(
         "run %s stops waiting for step '%s', because the code that started it has failed. "
-        "A retry repeats it. Give a slow step a timeout, and end a step's wait in a finally block",
+        "A retry repeats it. Give a slow step a timeout, and let no step wait for the handler",
         task_id,
         step.key,
     )
     over.set(None)
+
+
+def _is_working(operation: Operation) -> bool:
+    # Between its tries, a step has no inner scope.
+    if operation.kind != pb.ENTRY_KIND_STEP or operation.is_timed or not operation.inner:
+        return True
+    return operation.inner.activity.watched and any(map(_is_working, operation.inner.queue.open))

@@ -21,7 +21,6 @@ import java.util.stream.Stream;
  */
 final class DeliveryQueue {
   private static final long TIMEOUT_MILLIS_MIN = 250;
-  private static final long INSERTION_MILLIS_MAX = 60_000;
 
   enum Status {
     DELIVERED,
@@ -308,7 +307,7 @@ final class DeliveryQueue {
     for (Operation step : steps) {
       if (expected.missing() == null) {
         reinstate(step);
-      } else if (missingTurn() > head.number && step.origin.getTurn() <= head.number) {
+      } else if ((missingTurn() > head.number || step.stuck) && step.origin.getTurn() <= head.number) {
         step.origin = step.origin.toBuilder().setTurn(head.number + 1).build();
       }
     }
@@ -363,7 +362,7 @@ final class DeliveryQueue {
                 .build();
         inserted.add(operation);
         if (operation.isStep()) {
-          Threads.after(INSERTION_MILLIS_MAX, operation.ended, operation::markOverdue);
+          operation.limitInsertion();
         }
       }
       operation.admitted.complete(null);

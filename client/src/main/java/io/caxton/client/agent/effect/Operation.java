@@ -10,6 +10,9 @@ import java.util.concurrent.CompletableFuture;
 
 /** A step, effect, value, wait or join that an invocation has begun. */
 public final class Operation {
+  private static final long OVERDUE_MILLIS = 60_000;
+  private static final long STUCK_MILLIS = 600_000;
+
   final Scope scope;
   final String key;
   final EntryKind kind;
@@ -27,6 +30,9 @@ public final class Operation {
 
   /** An inserted step that has held back the other outcomes for too long. */
   boolean overdue;
+
+  /** It has done so for much longer, so the missing entries are probably not waiting for it. */
+  boolean stuck;
 
   /** The number of its outcome, or 0 until that is known. */
   int number;
@@ -116,13 +122,23 @@ public final class Operation {
     return left;
   }
 
-  void markOverdue() {
-    synchronized (scope.live.lock) {
-      if (!ended.isDone() && !timed) {
-        overdue = true;
-        scope.live.scheduler.advance(scope);
-      }
-    }
+  /** An inserted step holds back the other outcomes, which keeps the order of their branches. */
+  void limitInsertion() {
+    Threads.after(
+        overdue ? STUCK_MILLIS - OVERDUE_MILLIS : OVERDUE_MILLIS,
+        CompletableFuture.anyOf(ended, scope.live.scheduler.closed),
+        () -> {
+          synchronized (scope.live.lock) {
+            if (!ended.isDone() && !timed && !scope.closed) {
+              stuck = overdue;
+              overdue = true;
+              scope.live.scheduler.advance(scope);
+              if (!stuck) {
+                limitInsertion();
+              }
+            }
+          }
+        });
   }
 
   boolean hasCode() {
