@@ -52,8 +52,7 @@ class NestedReads:
             self.read_by, ids = set(note["readers"]), note["ids"]
         if self._forked:
             self.read_by = {name for name in self.read_by if self._is_reused(tool + name)}
-        self.ids = ForkIds(live.history, tool, self._forked, ids)
-        self._early_lower = {name.lower() for name in self._early}
+        self.ids = ForkIds(live.history, tool, self._forked, self._early, ids)
 
     @classmethod
     def of(cls, live: Invocation, tool: str) -> NestedReads:
@@ -68,9 +67,7 @@ class NestedReads:
         name = key.removeprefix(self._tool)
         if name in self._early:
             return name in self.read_by
-        if self._is_reused(key):
-            return True
-        return bool(self.read_by) and self._early_lower.isdisjoint(self.ids.earlier_names(name))
+        return self._is_reused(key) or (bool(self.read_by) and not self.ids.is_renamed(name))
 
     def _is_reused(self, key: str) -> bool:
         entry = self._live.history.entries.get(key)
