@@ -4,6 +4,7 @@ import asyncio
 import random
 
 import pytest
+from replays import replay
 
 from caxton import RetryAfter, Run
 from caxton._engine import stuck_steps
@@ -103,7 +104,6 @@ async def test_a_slow_step_at_the_end_of_a_branch_keeps_the_order_of_the_branche
 @pytest.mark.parametrize("change", ["shorter branch", "renamed step"])
 async def test_a_waiting_step_does_not_keep_a_replay_behind_a_removed_one(app, monkeypatch, change):
     monkeypatch.setattr(stuck_steps, "INSERTION_SECONDS", 0.2)
-    monkeypatch.setattr(stuck_steps, "PATIENCE_SECONDS", 0.4)
     passes = []
 
     @app.task
@@ -125,3 +125,22 @@ async def test_a_waiting_step_does_not_keep_a_replay_behind_a_removed_one(app, m
     async with app.worker():
         await (await changing.submit()).result(timeout=30)
     assert len(set(passes)) == 1
+
+
+async def test_a_marker_after_a_slow_new_step_still_recognises_an_old_run(app, monkeypatch):
+    monkeypatch.setattr(stuck_steps, "INSERTION_SECONDS", 0.2)
+    paid = []
+
+    @app.task
+    async def changing(run: Run):
+        timer, key = await run.start_sleep("timer", 0.5), "charge"
+        if run.attempt > 1:
+            await run.step("review", asyncio.sleep, 1)
+            key += "-v2" * await run.version("v", 1)
+        await run.effect(key, lambda _: paid.append(key))
+        await timer.result()
+        replay(run)
+
+    async with app.worker():
+        await changing.call()
+    assert paid == ["charge"]

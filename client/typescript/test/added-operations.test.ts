@@ -34,8 +34,6 @@ const PROGRAMS = fc
 
 cases(0, {
   async "long: a waiting step does not keep a replay behind a removed one"({ call }) {
-    const { millis } = patience;
-    patience.millis = 600;
     const ids = new Set<string>();
     await call(async (run) => {
       const { open, opened } = gate();
@@ -45,7 +43,7 @@ cases(0, {
       await job.result();
       ids.add(await run.uuid("id"));
       if (run.attempt < 3) throw new RetryAfter(0);
-    }).finally(() => (patience.millis = millis));
+    });
     assert.equal(ids.size, 1);
   },
 

@@ -36,8 +36,7 @@ export interface Ticket {
   isPlaced?: boolean;
   /** An inserted step that has held back the other outcomes for too long. */
   isOverdue?: boolean;
-  /** It has done so for much longer, so the missing entries are probably not waiting for it. */
-  isStuck?: boolean;
+  readonly isAwaited?: boolean;
 }
 
 /** Why nothing can be delivered. The values are bits. */
@@ -285,7 +284,7 @@ export class DeliveryQueue<T extends Ticket> {
       if (!this.#missing()) {
         this.#inserted!.delete(step);
         step.origin.insertedAt = 0;
-      } else if (this.missingTurn > head.number! || step.isStuck) {
+      } else if (this.missingTurn > head.number! || !step.isAwaited) {
         step.origin.turn = Math.max(step.origin.turn, head.number! + 1);
       }
     }

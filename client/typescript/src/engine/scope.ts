@@ -174,7 +174,6 @@ export class Operation implements Ticket {
   displaces?: string;
   isPlaced?: boolean;
   isOverdue?: boolean;
-  isStuck?: boolean;
   /** Its tries have a timeout. */
   isTimed?: boolean;
   /** The try that is running. */
@@ -223,6 +222,10 @@ export class Operation implements Ticket {
   }
 
   /** An effect that may have acted continues until its outcome is known. */
+  get isAwaited(): boolean {
+    return this.waiters.length + this.contests > 0;
+  }
+
   stop(): void {
     const state = this.scope.invocation.history.entries.get(this.key)?.state;
     if (this.kind === pb.EntryKind.EFFECT && state && state !== pb.EffectState.FAILED) return;

@@ -1,5 +1,5 @@
 // A step that has lost `Promise.race`, or that waits for the code that started it, may never end.
-// Every wait for a step therefore has a limit.
+// These waits for it therefore have a limit.
 import { warn } from "../failures.js";
 import { Latch } from "../latch.js";
 import { pb } from "../protocol/index.js";
@@ -22,12 +22,10 @@ export async function limitInsertion(
   closed: Latch,
   advance: () => void,
 ): Promise<void> {
-  for (const millis of [patience.insertionMillis, patience.millis - patience.insertionMillis]) {
-    await step.ended.wait(millis, closed);
-    if (step.ended.done || step.isTimed) return;
-    [step.isOverdue, step.isStuck] = [true, step.isOverdue];
-    advance();
-  }
+  await step.ended.wait(patience.insertionMillis, closed);
+  if (step.ended.done || step.isTimed) return;
+  step.isOverdue = true;
+  advance();
 }
 
 /** Failed code waits for the returned latch, so that a resume need not repeat the step. */

@@ -47,13 +47,14 @@ class Ticket:
     is_placed = False
     # An inserted step that has held back the other outcomes for too long.
     is_overdue = False
-    # It has done so for much longer, so the missing entries are probably not waiting for it.
-    is_stuck = False
     kind: int
 
     def __init__(self, key: str) -> None:
         self.key = key
         self.origin: Message = None
+
+    def is_awaited(self) -> bool:
+        return True
 
 
 class Stall(Enum):
@@ -298,7 +299,7 @@ class DeliveryQueue(Generic[T]):
         for step in steps:
             if not missing:
                 self.reinstate(step)
-            elif missing.origin.turn > number or step.is_stuck:
+            elif missing.origin.turn > number or not step.is_awaited():
                 step.origin.turn = max(step.origin.turn, number + 1)
 
     def _take_inserted(self, turn: int, outside_wait: Callable[[], float]) -> T | Stall:

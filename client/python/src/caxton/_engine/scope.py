@@ -204,6 +204,9 @@ class Operation(Ticket):
         # Set when it has an outcome, or will not get one in this invocation.
         self.ended: Promise[Any] = Promise()
 
+    def is_awaited(self) -> bool:
+        return bool(self.waiters or self.contests)
+
     def abandon(self) -> None:
         """An effect that may have acted continues until its outcome is known."""
         self.abandoned, self.racing = True, False

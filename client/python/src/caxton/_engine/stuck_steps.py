@@ -1,4 +1,4 @@
-"""A step may be waiting for the code that started it, so every wait for a step has a limit."""
+"""A step may be waiting for the code that started it, so these waits for it have a limit."""
 
 from typing import TYPE_CHECKING, Any
 
@@ -18,11 +18,9 @@ _LOOKS = 20
 
 async def limit_insertion(scheduler: Scheduler, step: Operation) -> None:
     """An inserted step holds back the other outcomes, which keeps the order of their branches."""
-    for seconds in (INSERTION_SECONDS, PATIENCE_SECONDS - INSERTION_SECONDS):
-        await step.ended.wait_or(scheduler.closed, seconds=seconds)
-        if step.ended.done or step.is_timed:
-            return
-        step.is_overdue, step.is_stuck = True, step.is_overdue
+    await step.ended.wait_or(scheduler.closed, seconds=INSERTION_SECONDS)
+    if not (step.ended.done or step.is_timed):
+        step.is_overdue = True
         scheduler.advance(step.scope)
 
 

@@ -11,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
 /** A step, effect, value, wait or join that an invocation has begun. */
 public final class Operation {
   private static final long OVERDUE_MILLIS = 60_000;
-  private static final long STUCK_MILLIS = 600_000;
 
   final Scope scope;
   final String key;
@@ -30,9 +29,6 @@ public final class Operation {
 
   /** An inserted step that has held back the other outcomes for too long. */
   boolean overdue;
-
-  /** It has done so for much longer, so the missing entries are probably not waiting for it. */
-  boolean stuck;
 
   /** The number of its outcome, or 0 until that is known. */
   int number;
@@ -125,20 +121,20 @@ public final class Operation {
   /** An inserted step holds back the other outcomes, which keeps the order of their branches. */
   void limitInsertion() {
     Threads.after(
-        overdue ? STUCK_MILLIS - OVERDUE_MILLIS : OVERDUE_MILLIS,
+        OVERDUE_MILLIS,
         CompletableFuture.anyOf(ended, scope.live.scheduler.closed),
         () -> {
           synchronized (scope.live.lock) {
             if (!ended.isDone() && !timed && !scope.closed) {
-              stuck = overdue;
               overdue = true;
               scope.live.scheduler.advance(scope);
-              if (!stuck) {
-                limitInsertion();
-              }
             }
           }
         });
+  }
+
+  boolean isAwaited() {
+    return caller != null || !waiters.isEmpty() || contests > 0;
   }
 
   boolean hasCode() {
