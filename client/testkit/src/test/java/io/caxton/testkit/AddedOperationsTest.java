@@ -60,7 +60,8 @@ class AddedOperationsTest extends WorkflowTestBase {
     return changed;
   }
 
-  private static List<String> pass(DurableRun run, List<List<String>> branches, List<String> calls) throws Exception {
+  private static List<String> pass(DurableRun run, List<List<String>> branches, List<String> calls)
+      throws Exception {
     List<String> seen = new CopyOnWriteArrayList<>();
     var opened = new CompletableFuture<String>();
     var job =

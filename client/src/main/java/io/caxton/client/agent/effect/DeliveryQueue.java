@@ -307,7 +307,8 @@ final class DeliveryQueue {
     for (Operation step : steps) {
       if (expected.missing() == null) {
         reinstate(step);
-      } else if ((missingTurn() > head.number || !step.isAwaited()) && step.origin.getTurn() <= head.number) {
+      } else if ((missingTurn() > head.number || !step.isAwaited())
+          && step.origin.getTurn() <= head.number) {
         step.origin = step.origin.toBuilder().setTurn(head.number + 1).build();
       }
     }
