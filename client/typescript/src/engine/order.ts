@@ -274,7 +274,7 @@ export class DeliveryQueue<T extends Ticket> {
     return this.next(outsideWait);
   }
 
-  /** An overdue step that no missing entry can follow may itself be waiting for `head`. */
+  /** An overdue step may be waiting for `head`. It yields unless a missing entry needs it. */
   #postponeSteps(head: T): void {
     const steps = [...this.#inserted!].filter((each) => each.isOverdue && !each.isPlaced);
     if (!steps.length) return;

@@ -221,11 +221,11 @@ export class Operation implements Ticket {
     return this.kind <= pb.EntryKind.VALUE;
   }
 
-  /** An effect that may have acted continues until its outcome is known. */
   get isAwaited(): boolean {
     return this.waiters.length + this.contests > 0;
   }
 
+  /** An effect that may have acted continues until its outcome is known. */
   stop(): void {
     const state = this.scope.invocation.history.entries.get(this.key)?.state;
     if (this.kind === pb.EntryKind.EFFECT && state && state !== pb.EffectState.FAILED) return;

@@ -289,7 +289,7 @@ class DeliveryQueue(Generic[T]):
         return self.next(outside_wait)
 
     def _postpone_steps(self, head: T, number: int, outside_wait: Callable[[], float]) -> None:
-        """An overdue step that no missing entry can follow may itself be waiting for `head`."""
+        """An overdue step may be waiting for `head`. It yields unless a missing entry needs it."""
         if not (steps := [e for e in self._inserted if e.is_overdue and not e.is_placed]):
             return
         origin = self._history.entries[head.key].origin

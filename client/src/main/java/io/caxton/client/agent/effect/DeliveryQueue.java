@@ -295,7 +295,7 @@ final class DeliveryQueue {
         && expected.isBehind(missing, waits.stream().anyMatch(expiredWaits::awaits));
   }
 
-  /** An overdue step that no missing entry can follow may itself be waiting for {@code head}. */
+  /** An overdue step may be waiting for {@code head}. It yields unless a missing entry needs it. */
   private void postponeSteps(Operation head) {
     List<Operation> steps = inserted.stream().filter(each -> each.overdue && !each.placed).toList();
     if (steps.isEmpty()) {
