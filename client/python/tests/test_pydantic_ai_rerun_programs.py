@@ -19,7 +19,7 @@ from test_pydantic_ai_reruns import require
 from caxton import current_run
 from caxton._protocol import pb
 from caxton._runtime import run_sync
-from caxton.errors import EffectFailed
+from caxton.errors import EffectFailed, RunFailed
 from caxton.handle import Handle
 
 KINDS = ["effect", "id", "fallback", "timeout", "failed winner", "step", "step"]
@@ -182,7 +182,7 @@ def test_a_fork_shares_its_own_and_its_inherited_calls_before_the_read(app, seed
 
 
 @pytest.mark.parametrize("seed", seeds(1, 2))
-def test_a_forked_step_can_omit_and_reorder_its_calls_around_an_inherited_read(app, seed):
+def test_a_forked_step_may_reorder_but_not_replace_its_calls_before_an_inherited_read(app, seed):
     rng, numbers = random.Random(seed), itertools.count()
     early, late = generate(rng, numbers, 1, reads=[]), generate(rng, numbers, 1, reads=[])
     kept = rng.sample(early, rng.randint(1, len(early)))
@@ -218,5 +218,12 @@ def test_a_forked_step_can_omit_and_reorder_its_calls_around_an_inherited_read(a
         require(context)
         return "paid"
 
-    fork_and_restart(app, pay, calls, is_fork, waiting)
-    assert Counter(calls) == Counter(payments(flattened(kept + late + late)))
+    # A call that the fork omits, or whose key has a new id, may have become one of the later ones.
+    omitted = [each for each in early if each not in kept]
+    if payments(flattened(omitted)) or "id" in dict(flattened(kept)):
+        with pytest.raises(RunFailed, match="cannot tell whether the approved call"):
+            fork_and_restart(app, pay, calls, is_fork, waiting)
+        assert Counter(calls) == Counter(payments(flattened(own)))
+    else:
+        fork_and_restart(app, pay, calls, is_fork, waiting)
+        assert Counter(calls) == Counter(payments(flattened(kept + late + late)))

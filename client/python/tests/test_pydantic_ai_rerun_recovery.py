@@ -17,7 +17,7 @@ from pydantic_ai import (
 from test_pydantic_ai import durable, replayed, scripted
 from test_pydantic_ai_reruns import approved, require
 
-from caxton import current_run
+from caxton import RunFailed, current_run
 from caxton._protocol import pb
 from caxton._runtime import run_sync
 from caxton.errors import RetryAfter
@@ -86,12 +86,13 @@ def test_an_unfinished_step_keeps_the_calls_that_preceded_the_read(app, is_early
     assert (approved(app, pay), len(calls)) == ("paid", 1 if is_early else 2)
 
 
-def forked(app, tool, step):
+def forked(app, tool, step, outer=False):
     options = {"timeout": 0.1, "default": "yes"}
     ask = replayed(app, durable(scripted([], ("pay",)), tool, approval_options=options))
     with app.worker():
         (handle := ask.submit_sync("go")).result_sync()
         key = next(each.key for each in handle.history_sync() if each.key.endswith("/" + step))
+        key = key.rpartition("/")[0] if outer else key
         request = pb.ForkRunRequest(task_id=handle.id, from_key=key, payload=b'"go"')
         fork = run_sync(app.client._transport.call("ForkRun", request))
         return Handle(app.client, fork.task_id, str).result_sync()
@@ -160,49 +161,25 @@ def test_a_fork_keeps_a_read_that_it_inherits(app, reader, reads_again):
     assert (forked(app, pay, "beside"), paid) == ("True", [1])
 
 
-@pytest.mark.parametrize("id_in", ["key", "argument"])
-def test_a_forked_step_pays_once_beside_an_inherited_read(app, id_in):
-    paid = []
+def paying_beside_a_read(paid, id_in):
+    """The step "beside" draws an id for a payment, which precedes another step's read."""
+    orders = itertools.count()
 
-    async def pay(context: RunContext) -> str:
-        run, has_paid, has_read = current_run(), asyncio.Event(), asyncio.Event()
-
-        async def beside():
-            id = (await run.uuid("id")).hex[:8]
-            await run.effect(id if id_in == "key" else "deposit", lambda _, id: paid.append(id), id)
-            has_paid.set()
-            await has_read.wait()
-
-        async def read():
-            await has_paid.wait()
-            return context.tool_call_approved
-
-        job = await run.start_step("beside", beside)
-        is_approved = await run.step("read", read)
-        has_read.set()
-        await job.result()
-        if not is_approved:
-            raise ApprovalRequired
-        return "paid"
-
-    assert forked(app, pay, "beside") == "paid"
-    assert len(paid) == len(set(paid)) == 2
-
-
-@pytest.mark.parametrize(
-    "key", ["deposit-{0}", "charge{0.hex}", "ORDER-{upper:.6}", "{0!s:.12}", "{0.hex:.8}-de"]
-)
-def test_a_forked_steps_new_id_can_name_an_early_call_beside_it(app, monkeypatch, key):
-    # The fork's id continues with the text that follows its part in the last key.
-    paid, ids = [], ["0a1b2c3d-4e5f-4a7b-8c9d-0e1f2a3b4c5d", "9f8e7d6c-de5b-4493-a2b1-c0d9e8f7a6b5"]
-    monkeypatch.setattr("caxton.run.run.uuid4", partial(next, iter(ids)))
-    monkeypatch.setattr("caxton._engine.stuck_steps.INSERTION_SECONDS", 0.3)
+    async def deposit(run, id):
+        key = "deposit" if id_in == "argument" else f"deposit-{id}"
+        await run.effect(key, lambda _, id: paid.append(id), id)
 
     async def pay(context: RunContext) -> str:
         run, drawn, has_read = current_run(), asyncio.Future(), asyncio.Event()
 
         async def beside():
-            drawn.set_result(await run.uuid("id"))
+            if id_in == "result":
+                id = await run.effect("create", lambda _: next(orders))
+            else:
+                id = (await run.uuid("id")).hex
+            if id_in != "key outside":
+                await deposit(run, id)
+            drawn.set_result(id)
             await has_read.wait()
 
         async def read():
@@ -210,7 +187,8 @@ def test_a_forked_steps_new_id_can_name_an_early_call_beside_it(app, monkeypatch
 
         job = await run.start_step("beside", beside)
         id = await drawn
-        await run.effect(key.format(id, upper=id.hex.upper()), lambda _: paid.append(id))
+        if id_in == "key outside":
+            await deposit(run, id)
         is_approved = await run.step("read", read)
         has_read.set()
         await job.result()
@@ -218,25 +196,35 @@ def test_a_forked_steps_new_id_can_name_an_early_call_beside_it(app, monkeypatch
             raise ApprovalRequired
         return "paid"
 
-    assert forked(app, pay, "beside") == "paid"
+    return pay
+
+
+@pytest.mark.parametrize("id_in", ["argument", "key", "key outside", "result"])
+def test_a_forked_step_pays_once_beside_an_inherited_read(app, monkeypatch, id_in):
+    monkeypatch.setattr("caxton._engine.stuck_steps.INSERTION_SECONDS", 0.3)
+    tool = paying_beside_a_read(paid := [], id_in)
+    if id_in == "argument":
+        assert forked(app, tool, "beside") == "paid"
+    else:
+        with pytest.raises(RunFailed, match=r"has made '\S+/deposit-\w+' and not '\S+/deposit-"):
+            forked(app, tool, "beside")
     assert len(paid) == len(set(paid)) == 2
 
 
-@pytest.mark.parametrize(
-    "early", ["nothing", "polls", "a similar key", "the same id", "another id"]
-)
+def test_a_fork_from_the_tool_can_draw_a_new_id_for_a_key(app):
+    tool = paying_beside_a_read(paid := [], "key")
+    assert forked(app, tool, "beside", outer=True) == "paid"
+    assert len(paid) == len(set(paid)) == 2
+
+
+@pytest.mark.parametrize("early", ["nothing", "polls", "a similar key"])
 def test_a_forked_step_can_depend_on_an_inherited_read(app, early):
     async def pay(context: RunContext) -> str:
         run, flag, may_read = current_run(), asyncio.Future(), asyncio.Event()
 
         async def beside():
-            id = await run.uuid("id")
-            name = f"send-{id}" if early == "the same id" else "send"
-            if early in ("a similar key", "the same id"):
-                await run.effect(f"{name}-100001", lambda _: None)
-            if early == "another id":
-                await run.effect(f"send-{id}-100002", lambda _: None)
-                name = f"send-{await run.uuid('other')}"
+            if early == "a similar key":
+                await run.effect("send-1", lambda _: None)
             for number in itertools.count():
                 if early != "polls" or flag.done():
                     break
@@ -245,7 +233,7 @@ def test_a_forked_step_can_depend_on_an_inherited_read(app, early):
                     may_read.set()
             may_read.set()
             await flag
-            return await run.effect(f"{name}-100002", lambda _: flag.result())
+            return await run.effect("send-2", lambda _: flag.result())
 
         async def read():
             await may_read.wait()

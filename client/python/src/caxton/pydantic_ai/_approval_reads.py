@@ -11,10 +11,11 @@ from typing import Any
 from pydantic_ai import RunContext
 
 from caxton._engine.invocation import Invocation
+from caxton._engine.keys import paths
 from caxton._engine.markers import record_unordered
 from caxton._engine.scope import Operation
 from caxton._runtime import Promise
-from caxton.pydantic_ai._fork_ids import ForkIds, ids_of
+from caxton.errors import FinalFailure
 
 # These read every field when they copy a context.
 _COPIERS = ("pydantic_ai", "dataclasses")
@@ -36,23 +37,22 @@ class NestedReads:
         # The tool's candidates at its first read, and the names of the operations that have read.
         self.first: list[Any] | None = None
         self.read_by: set[str] = set()
-        # The steps that were then running and that this fork repeats, and the names before it.
-        self._forked: tuple[str, ...] = ()
+        # Whether this is a fork from a step that was then running, and the names before the read.
+        self._forked = False
         self._early: set[str] = set()
-        ids: dict[str, str] = {}
+        self._original_calls: set[str] = set()
         while entry := live.history.entries.get(self._next_key()):
             self._count += 1
             if isinstance(note := json.loads(entry.result), list):
                 self.read_by.update(note)
                 continue
-            dropped = (key for key in note["witnesses"] if key not in live.history.entries)
-            self._forked = tuple(key.rpartition("/")[0] + "/" for key in dropped)
+            self._forked = any(key not in live.history.entries for key in note["witnesses"])
             self.first = None if self._forked else note["candidates"]
             self._early = set().union(*note["candidates"])
-            self.read_by, ids = set(note["readers"]), note["ids"]
+            self._original_calls.update(note["candidates"][0] if self._forked else ())
+            self.read_by = set(note["readers"])
         if self._forked:
             self.read_by = {name for name in self.read_by if self._is_reused(tool + name)}
-        self.ids = ForkIds(live.history, tool, self._forked, self._early, ids)
 
     @classmethod
     def of(cls, live: Invocation, tool: str) -> NestedReads:
@@ -67,7 +67,21 @@ class NestedReads:
         name = key.removeprefix(self._tool)
         if name in self._early:
             return name in self.read_by
-        return self._is_reused(key) or (bool(self.read_by) and not self.ids.is_renamed(name))
+        return self._is_reused(key) or bool(self.read_by)
+
+    def check_fork(self, begun: set[str], shared: set[str]) -> None:
+        """A call with a new key may stand for one that preceded the read, or may depend on it."""
+        if not any(self._is_reused(self._tool + name) for name in self.read_by):
+            return
+        original = {self._tool + name for name in self._original_calls}
+        omitted = [key for key in original if begun.isdisjoint(paths(key))]
+        new = [key for key in begun - shared - original if not self._is_reused(key)]
+        if omitted and new:
+            raise FinalFailure(
+                f"this fork has made '{min(new)}' and not '{min(omitted)}', so it cannot tell "
+                f"whether the approved call should make it again. Fork from '{self._tool}' "
+                "instead. For later runs, wait for a started step before reading tool_call_approved"
+            )
 
     def _is_reused(self, key: str) -> bool:
         entry = self._live.history.entries.get(key)
@@ -96,7 +110,6 @@ class NestedReads:
                 "witnesses": list(notes),
                 "readers": sorted(self.read_by),
                 "candidates": candidates,
-                "ids": ids_of(self._live.history, candidates[1]),
             }
             self.first = deepcopy(candidates)
         vars(self._live)["approval_reads"][self._tool] = self

@@ -7,6 +7,7 @@ before it read whether it was approved cannot depend on the approval, so both ca
 from __future__ import annotations
 
 import math
+import re
 import zlib
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
@@ -27,9 +28,9 @@ from caxton._log import log
 from caxton._protocol import Message, pb
 from caxton.errors import FinalFailure
 from caxton.pydantic_ai._approval_reads import NestedReads, on_read, package
-from caxton.pydantic_ai._fork_ids import UUID_RESULT
 
 _FIELD = "caxton_calls"
+_UUID = re.compile(rb'"[0-9a-f-]{36}"')
 # The approved call shares only some of these, depending on their outcomes.
 _CHOICES = (pb.ENTRY_KIND_VALUE, pb.ENTRY_KIND_SLEEP, pb.ENTRY_KIND_ANY)
 
@@ -101,8 +102,6 @@ class ToolRerun:
             self._has_read = True
         if kind in _CHOICES:
             key = first._shared.get(name, [key])[0] if first else key
-            if kind == pb.ENTRY_KIND_VALUE:
-                self._reads.ids.note_value(key)
             if self._is_early(key):
                 self._choices[name] = key
         elif kind == pb.ENTRY_KIND_STEP and done:
@@ -163,6 +162,7 @@ class ToolRerun:
         # A tool that has never read it knows of its approval in another way.
         if not _asks(record) or not (self._has_read or self._reads.read_by):
             return record
+        self._reads.check_fork(self._begun, {key for key, _ in self._shared.values()})
         retried = self._last_failures()
         shared = {name: call for name, call in self._shared.items() if call[0] not in retried}
         first_retry = min(map(self._turn_of, retried), default=math.inf)
@@ -173,7 +173,7 @@ class ToolRerun:
     def _kept_choices(self, calls: set[str], first_retry: float) -> set[str]:
         """An id or a winner may have chosen a call, whereas the time must be read again."""
         entries = list(filter(None, map(self._live.history.settled, self._choices.values())))
-        kept = {each.key for each in entries if UUID_RESULT.fullmatch(each.result)}
+        kept = {each.key for each in entries if _UUID.fullmatch(each.result)}
         sleeps = {each.key for each in entries if each.kind == pb.ENTRY_KIND_SLEEP}
         races = [each for each in entries if each.kind == pb.ENTRY_KIND_ANY]
         # A call that is made again may win, and an expired sleep would win any race that is rerun.
