@@ -1,10 +1,9 @@
-"""Generated code changes keep a run's order, beside a step that waits for the handler."""
+"""Added operations keep a run's order, and do not hide an old run from a version marker."""
 
 import asyncio
 import random
 
 import pytest
-from replays import replay
 
 from caxton import RetryAfter, Run
 from caxton._engine import stuck_steps
@@ -127,20 +126,47 @@ async def test_a_waiting_step_does_not_keep_a_replay_behind_a_removed_one(app, m
     assert len(set(passes)) == 1
 
 
-async def test_a_marker_after_a_slow_new_step_still_recognises_an_old_run(app, monkeypatch):
+async def add(run, kind, other):
+    if kind == "step":
+        await run.step("added", int)
+    elif kind == "slow step":
+        await run.step("added", asyncio.sleep, 1)
+    elif kind == "sleep":
+        await run.sleep("added", 0.1)
+    elif kind == "moved wait":
+        await other.result()
+    else:
+        members = [await run.start_step(f"added-{n}", asyncio.sleep, n) for n in (1, 2)]
+        if kind != "slow steps":
+            await getattr(run, kind)("join", *members)
+        for member in members:
+            await member.result()
+
+
+@pytest.mark.parametrize("in_branch", [False, True])
+async def test_a_marker_after_a_change_recognises_an_old_run(app, monkeypatch, in_branch):
     monkeypatch.setattr(stuck_steps, "INSERTION_SECONDS", 0.2)
-    paid = []
+    kinds, paid = ["step", "slow step", "slow steps", "sleep", "all", "any", "moved wait"], {}
 
     @app.task
-    async def changing(run: Run):
-        timer, key = await run.start_sleep("timer", 0.5), "charge"
-        if run.attempt > 1:
-            await run.step("review", asyncio.sleep, 1)
-            key += "-v2" * await run.version("v", 1)
-        await run.effect(key, lambda _: paid.append(key))
-        await timer.result()
-        replay(run)
+    async def changing(run: Run, kind: str):
+        is_new, has_paid = kind in paid, asyncio.Event()
+        other = await run.start_step("other", has_paid.wait)
 
-    async with app.worker():
-        await changing.call()
-    assert paid == ["charge"]
+        async def buy():
+            if is_new:
+                await add(run, kind, other)
+            way = "new" if is_new and await run.version("way", 1) else "old"
+            await run.effect(way, lambda _: paid.setdefault(kind, []).append(way))
+            has_paid.set()
+
+        await (asyncio.gather(buy(), other.result()) if in_branch else buy())
+        await other.result()
+        if run.attempt < 3:
+            raise RetryAfter(0)
+        return await run.version("later", 1)
+
+    async with app.worker(cached_runs=0):
+        versions = await asyncio.gather(*map(changing.call, kinds))
+    assert paid == {kind: ["old"] for kind in kinds}
+    assert set(versions) == {1}

@@ -1,9 +1,10 @@
-// Generated code changes keep a run's order, beside a step that waits for the handler.
+// Added operations keep a run's order, and do not hide an old run from a version marker.
 import assert from "node:assert/strict";
-import { RetryAfter } from "caxton-sdk";
+import { setTimeout } from "node:timers/promises";
+import { type Pending, RetryAfter, type Run } from "caxton-sdk";
 import * as fc from "fast-check";
 import { patience } from "../dist/engine/stuck-steps.js";
-import { cases, gate } from "./serving.js";
+import { cases, gate, replay } from "./serving.js";
 
 patience.insertionMillis = 300;
 
@@ -32,7 +33,63 @@ const PROGRAMS = fc
   .noBias(fc.array(fc.nat(), { minLength: 40, maxLength: 40 }))
   .map((numbers) => generate((limit) => numbers.pop()! % limit));
 
+const ADDITIONS = ["step", "slow step", "slow steps", "sleep", "all", "any", "moved wait"];
+
+async function add(run: Run, kind: string, other: Pending<unknown>) {
+  if (kind === "step") return run.step("added", () => 1);
+  if (kind === "slow step") return run.step("added", () => setTimeout(1000));
+  if (kind === "sleep") return run.sleep("added", "100ms");
+  if (kind === "moved wait") return other.result();
+  const first = await run.startStep("added-1", () => setTimeout(1000));
+  const second = await run.startStep("added-2", () => setTimeout(2000));
+  if (kind === "all") await run.all("join", [first, second]);
+  if (kind === "any") await run.any("join", [first, second]);
+  await first.result();
+  return second.result();
+}
+
 cases(0, {
+  async "a marker after a moved step recognises an old run"({ call }) {
+    const paid: string[] = [];
+    await call(async (run) => {
+      const isNew = paid.length > 0;
+      if (isNew) await run.step("moved", () => 1);
+      const way = isNew && (await run.version("way", 1)) ? "new" : "old";
+      await run.effect(way, () => paid.push(way));
+      if (!isNew) await run.step("moved", () => 1);
+      replay(run);
+    });
+    assert.deepEqual(paid, ["old"]);
+  },
+
+  async "long: a marker after a change recognises an old run"({ submit }) {
+    const check = async (kind: string, inBranch: boolean) => {
+      const paid: string[] = [];
+      const handle = await submit(async (run) => {
+        const isNew = paid.length > 0;
+        const { open, opened } = gate();
+        const other = await run.startStep("other", () => opened);
+        const buy = async () => {
+          if (isNew) await add(run, kind, other);
+          const way = isNew && (await run.version("way", 1)) ? "new" : "old";
+          await run.effect(way, () => paid.push(way));
+          open();
+        };
+        await (inBranch ? Promise.all([buy(), other.result()]) : buy());
+        await other.result();
+        if (run.attempt < 3) throw new RetryAfter(0);
+        return run.version("later", 1);
+      });
+      const later = await handle.result({ timeout: "170s" });
+      return `${kind}: ${paid.join()}, then version ${String(later)}`;
+    };
+    const results = ADDITIONS.flatMap((kind) => [check(kind, false), check(kind, true)]);
+    assert.deepEqual(
+      await Promise.all(results),
+      ADDITIONS.flatMap((kind) => Array<string>(2).fill(`${kind}: old, then version 1`)),
+    );
+  },
+
   async "long: a waiting step does not keep a replay behind a removed one"({ call }) {
     const ids = new Set<string>();
     await call(async (run) => {

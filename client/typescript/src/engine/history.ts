@@ -164,6 +164,11 @@ export class History {
     return outerKeys(prefix).some((outer) => this.inDoubt?.has(outer));
   }
 
+  /** The replay no longer waits for it, but it may still follow a new marker. */
+  noteSkipped(entry: Entry): void {
+    if (!entry.key.includes("caxton-")) this.#withoutTurn.push(entry);
+  }
+
   /** Whether the entries without a turn show that an earlier pass got further. */
   hasUnreached(prefix: string): boolean {
     return this.#withoutTurn.some(

@@ -274,7 +274,7 @@ export class DeliveryQueue<T extends Ticket> {
     return this.next(outsideWait);
   }
 
-  /** An overdue step may be waiting for `head`. It yields unless a missing entry needs it. */
+  /** Lets `head` pass the overdue steps, which may themselves be waiting for it. */
   #postponeSteps(head: T): void {
     const steps = [...this.#inserted!].filter((each) => each.isOverdue && !each.isPlaced);
     if (!steps.length) return;
@@ -409,7 +409,9 @@ export class DeliveryQueue<T extends Ticket> {
   }
 
   #pass(head: T): void {
-    const { key, outcome } = this.#expected.pop()!;
+    const missing = this.#expected.pop()!;
+    const { key, outcome } = missing;
+    this.history.noteSkipped(missing);
     const { turn, lagMillis } = this.history.known(head.key).origin;
     if (turn <= outcome || lagMillis || this.races) this.#passedBranches()?.add(key, outcome);
   }

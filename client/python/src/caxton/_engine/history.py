@@ -149,6 +149,11 @@ class History:
     def may_repeat_old_call(self, prefix: str) -> bool:
         return not self.in_doubt.isdisjoint(paths(prefix))
 
+    def note_skipped(self, entry: Message) -> None:
+        """The replay no longer waits for it, but it may still follow a new marker."""
+        if "caxton-" not in entry.key:
+            self._without_turn.append(entry)
+
     def has_unreached(self, prefix: str, ignored: set[str]) -> bool:
         """Whether the entries without a turn show that an earlier pass got further."""
         return any(

@@ -289,7 +289,7 @@ class DeliveryQueue(Generic[T]):
         return self.next(outside_wait)
 
     def _postpone_steps(self, head: T, number: int, outside_wait: Callable[[], float]) -> None:
-        """An overdue step may be waiting for `head`. It yields unless a missing entry needs it."""
+        """Lets `head` pass the overdue steps, which may themselves be waiting for it."""
         if not (steps := [e for e in self._inserted if e.is_overdue and not e.is_placed]):
             return
         origin = self._history.entries[head.key].origin
@@ -426,6 +426,7 @@ class DeliveryQueue(Generic[T]):
 
     def _pass(self, head: T, doubtful: bool) -> None:
         missing = self._expected.popleft()
+        self._history.note_skipped(missing)
         if doubtful:
             if not self.passed:
                 self.passed.lost_permit = self._holds_permit(missing)

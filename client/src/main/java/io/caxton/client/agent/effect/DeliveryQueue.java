@@ -295,7 +295,7 @@ final class DeliveryQueue {
         && expected.isBehind(missing, waits.stream().anyMatch(expiredWaits::awaits));
   }
 
-  /** An overdue step may be waiting for {@code head}. It yields unless a missing entry needs it. */
+  /** Lets {@code head} pass the overdue steps, which may themselves be waiting for it. */
   private void postponeSteps(Operation head) {
     List<Operation> steps = inserted.stream().filter(each -> each.overdue && !each.placed).toList();
     if (steps.isEmpty()) {

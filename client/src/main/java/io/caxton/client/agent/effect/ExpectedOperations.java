@@ -50,6 +50,7 @@ final class ExpectedOperations {
   private final Set<String> begun = ConcurrentHashMap.newKeySet();
   private final long number = Gridlock.SHARED.nextNumber();
   private String awaited = "";
+  private final Scope scope;
   private final History history;
   private final Activity activity;
   private final Set<Operation> open;
@@ -70,6 +71,7 @@ final class ExpectedOperations {
 
   /** The queue owns {@code open} and {@code held}. */
   ExpectedOperations(Scope scope, Set<Operation> open, List<Operation> held) {
+    this.scope = scope;
     this.open = open;
     this.held = held;
     history = scope.live.history;
@@ -98,10 +100,21 @@ final class ExpectedOperations {
 
   void skipPassed(Operation head) {
     while (hasPassed(head)) {
-      RecordedEffect skipped = expected.remove();
+      RecordedEffect skipped = skip();
       passed.add(skipped, () -> siblingHolds(skipped));
     }
     behindMillis = 0;
+  }
+
+  private RecordedEffect skip() {
+    RecordedEffect skipped = expected.remove();
+    // No replay reaches what a finished step began on a pool's thread. A branch may reach its own.
+    if (skipped.getOrigin().getSite() == 0
+        || !mayBeNested(skipped)
+        || scope.waiters.stream().anyMatch(each -> !each.thread.equals(scope.main))) {
+      history.noteSkipped(skipped);
+    }
+    return skipped;
   }
 
   /** Whether the code has begun an operation that once followed the first missing one. */
@@ -257,7 +270,7 @@ final class ExpectedOperations {
     while (missing() != null
         && expected.peek().getOrigin().getTurn() <= last
         && (!onlyNested || mayBeNested(expected.peek()))) {
-      RecordedEffect skipped = expected.remove();
+      RecordedEffect skipped = skip();
       behindMillis = 0;
       if (!onlyNested) {
         passed.add(skipped, () -> siblingHolds(skipped));

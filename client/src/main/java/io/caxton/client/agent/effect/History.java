@@ -234,6 +234,13 @@ final class History {
     return Keys.outer(prefix, 0).anyMatch(inDoubt::contains);
   }
 
+  /** The replay no longer waits for it, but it may still follow a new marker. */
+  void noteSkipped(RecordedEffect entry) {
+    if (!entry.getKey().contains("caxton-")) {
+      withoutTurn.add(entry);
+    }
+  }
+
   /** Whether the entries without a turn show that an earlier pass got further. */
   boolean hasUnreached(String prefix) {
     return withoutTurn.stream()

@@ -134,7 +134,7 @@ public final class Operation {
   }
 
   boolean isAwaited() {
-    return caller != null || !waiters.isEmpty() || contests > 0;
+    return !waiters.isEmpty() || contests > 0;
   }
 
   boolean hasCode() {
