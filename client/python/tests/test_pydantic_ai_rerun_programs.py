@@ -221,7 +221,7 @@ def test_a_forked_step_may_reorder_but_not_replace_its_calls_before_an_inherited
     # A call that the fork omits, or whose key has a new id, may have become one of the later ones.
     omitted = [each for each in early if each not in kept]
     if payments(flattened(omitted)) or "id" in dict(flattened(kept)):
-        with pytest.raises(RunFailed, match="cannot tell whether the approved call"):
+        with pytest.raises(RunFailed, match="cannot tell what the approved call"):
             fork_and_restart(app, pay, calls, is_fork, waiting)
         assert Counter(calls) == Counter(payments(flattened(own)))
     else:

@@ -3,6 +3,7 @@
 import asyncio
 import itertools
 import threading
+from contextlib import suppress
 from functools import partial
 
 import pytest
@@ -17,7 +18,7 @@ from pydantic_ai import (
 from test_pydantic_ai import durable, replayed, scripted
 from test_pydantic_ai_reruns import approved, require
 
-from caxton import RunFailed, current_run
+from caxton import EffectFailed, FinalFailure, RunFailed, current_run
 from caxton._protocol import pb
 from caxton._runtime import run_sync
 from caxton.errors import RetryAfter
@@ -206,9 +207,49 @@ def test_a_forked_step_pays_once_beside_an_inherited_read(app, monkeypatch, id_i
     if id_in == "argument":
         assert forked(app, tool, "beside") == "paid"
     else:
-        with pytest.raises(RunFailed, match=r"has made '\S+/deposit-\w+' and not '\S+/deposit-"):
+        with pytest.raises(RunFailed, match=r"has begun '\S+/deposit-\w+' and not '\S+/deposit-"):
             forked(app, tool, "beside")
     assert len(paid) == len(set(paid)) == 2
+
+
+@pytest.mark.parametrize("place", ["failed effect", "race", "unawaited step"])
+def test_a_forks_new_id_does_not_hide_a_payment(app, monkeypatch, place):
+    monkeypatch.setattr("caxton._engine.stuck_steps.INSERTION_SECONDS", 0.3)
+    paid = []
+
+    async def pay(context: RunContext) -> str:
+        run, has_paid, has_read = current_run(), asyncio.Event(), asyncio.Event()
+
+        async def deposit(*_):
+            key = f"deposit-{await run.uuid('id')}"
+            if place == "race":
+                await run.any(key, await run.start_sleep(f"{key}-limit", 0))
+                key = "deposit"
+            await run.effect(key, lambda _: paid.append(run.id))
+            has_paid.set()
+            await has_read.wait()
+            if place == "failed effect":
+                raise FinalFailure("declined")
+
+        async def beside():
+            with suppress(EffectFailed):
+                await (run.effect("order", deposit) if place == "failed effect" else deposit())
+
+        async def read():
+            await has_paid.wait()
+            return context.tool_call_approved
+
+        job = await run.start_step("beside", beside)
+        is_approved = await run.step("read", read)
+        has_read.set()
+        if is_approved or place != "unawaited step":
+            await job.result()
+        require(context)
+        return "paid"
+
+    with pytest.raises(RunFailed, match="cannot tell what the approved call should repeat"):
+        forked(app, pay, "beside")
+    assert len(paid) == len(set(paid))
 
 
 def test_a_fork_from_the_tool_can_draw_a_new_id_for_a_key(app):

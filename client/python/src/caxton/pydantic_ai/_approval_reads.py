@@ -14,6 +14,7 @@ from caxton._engine.invocation import Invocation
 from caxton._engine.keys import paths
 from caxton._engine.markers import record_unordered
 from caxton._engine.scope import Operation
+from caxton._protocol import pb
 from caxton._runtime import Promise
 from caxton.errors import FinalFailure
 
@@ -40,7 +41,8 @@ class NestedReads:
         # Whether this is a fork from a step that was then running, and the names before the read.
         self._forked = False
         self._early: set[str] = set()
-        self._original_calls: set[str] = set()
+        # The calls and the choices that preceded the original run's read.
+        self._original: list[Any] = [(), ()]
         while entry := live.history.entries.get(self._next_key()):
             self._count += 1
             if isinstance(note := json.loads(entry.result), list):
@@ -49,7 +51,7 @@ class NestedReads:
             self._forked = any(key not in live.history.entries for key in note["witnesses"])
             self.first = None if self._forked else note["candidates"]
             self._early = set().union(*note["candidates"])
-            self._original_calls.update(note["candidates"][0] if self._forked else ())
+            self._original = note["candidates"] if self._forked else self._original
             self.read_by = set(note["readers"])
         if self._forked:
             self.read_by = {name for name in self.read_by if self._is_reused(tool + name)}
@@ -73,14 +75,21 @@ class NestedReads:
         """A call with a new key may stand for one that preceded the read, or may depend on it."""
         if not any(self._is_reused(self._tool + name) for name in self.read_by):
             return
-        original = {self._tool + name for name in self._original_calls}
-        omitted = [key for key in original if begun.isdisjoint(paths(key))]
-        new = [key for key in begun - shared - original if not self._is_reused(key)]
-        if omitted and new:
+        entries = self._live.history.entries
+        calls, choices = ({self._tool + name for name in names} for names in self._original)
+        omitted = [key for key in calls if key not in entries or begun.isdisjoint(paths(key))]
+        self._reject(omitted, begun - shared - calls)
+        # A race may choose between calls whose keys have not changed.
+        races = {key for key, entry in entries.items() if entry.kind == pb.ENTRY_KIND_ANY}
+        own = {key for key in races - choices if key.startswith(self._tool + "/")}
+        self._reject([key for key in choices if key not in entries], own)
+
+    def _reject(self, omitted: list[str], unknown: set[str]) -> None:
+        if omitted and (new := [key for key in unknown if not self._is_reused(key)]):
             raise FinalFailure(
-                f"this fork has made '{min(new)}' and not '{min(omitted)}', so it cannot tell "
-                f"whether the approved call should make it again. Fork from '{self._tool}' "
-                "instead. For later runs, wait for a started step before reading tool_call_approved"
+                f"this fork has begun '{min(new)}' and not '{min(omitted)}', so it cannot tell "
+                f"what the approved call should repeat. Fork from '{self._tool}' instead. "
+                "For later runs, wait for a started step before reading tool_call_approved"
             )
 
     def _is_reused(self, key: str) -> bool:

@@ -162,7 +162,8 @@ class ToolRerun:
         # A tool that has never read it knows of its approval in another way.
         if not _asks(record) or not (self._has_read or self._reads.read_by):
             return record
-        self._reads.check_fork(self._begun, {key for key, _ in self._shared.values()})
+        begun = self._begun.union(filterfalse(self._live.history.settled, self._steps))
+        self._reads.check_fork(begun, {key for key, _ in self._shared.values()})
         retried = self._last_failures()
         shared = {name: call for name, call in self._shared.items() if call[0] not in retried}
         first_retry = min(map(self._turn_of, retried), default=math.inf)
