@@ -7,9 +7,10 @@ from itertools import product
 import pytest
 from test_repair import Provider, failed
 
-from caxton import EffectFailed, FinalFailure, Run, RunFailed, StepFailed
+from caxton import EffectFailed, FinalFailure, RetryAfter, Run, RunFailed, StepFailed
 from caxton._engine.lost_tries import in_doubt
 from caxton._protocol import pb
+from caxton._runtime import run_sync
 
 
 def decline():
@@ -191,3 +192,36 @@ def test_a_marker_of_a_new_run_ignores_the_failed_items_of_its_batch(app):
         provider.down.clear()
         handle.resume_sync(retry=["pay-*"])
         assert handle.result_sync(30) == [1] * 6
+
+
+def test_a_fork_on_another_path_is_not_an_old_run(app):
+    @app.task
+    async def buy(run: Run, is_large: bool):
+        for key in ["review"] * is_large + ["quote", "order"]:
+            await run.step(key, int)
+        return await run.version("v", 1)
+
+    with app.worker():
+        (handle := buy.submit_sync(True)).result_sync(30)
+        request = pb.ForkRunRequest(task_id=handle.id, from_key="order", payload=b"false")
+        fork = run_sync(app.client._transport.call("ForkRun", request))
+        assert buy.handle(fork.task_id).result_sync(30) == 1
+
+
+async def test_a_value_of_a_steps_earlier_try_does_not_make_it_old(app):
+    tries = []
+
+    @app.task(backoff=0)
+    async def buy(run: Run):
+        async def prepare():
+            tries.append(await run.uuid("id") if not tries else None)
+            await run.step("load", int)
+            await run.sleep("pause", 0.01)
+            if len(tries) == 1:
+                raise run._live.fail(RetryAfter(0))
+            return await run.version("v", 1)
+
+        return await run.step("prepare", prepare)
+
+    async with app.worker():
+        assert await buy.call() == 1

@@ -96,7 +96,9 @@ export class History {
 
   learn(entry: Entry): void {
     const { key, origin, outcome } = entry;
-    if (this.#losers?.has(LOSER + origin.insertedAt))
+    // A sleep or join that began beside a loser keeps its place.
+    const isPause = entry.kind === pb.EntryKind.SLEEP || entry.kind === pb.EntryKind.ALL;
+    if (!isPause && this.#losers?.has(LOSER + origin.insertedAt))
       Object.assign(origin, { turn: 0, insertedAt: 0, repaired: true });
     if (isPassedMarker(entry)) this.changedAt = Math.max(this.changedAt, origin.insertedAt);
     const before = this.entries.get(key);
@@ -166,6 +168,9 @@ export class History {
 
   /** The replay no longer waits for it, but it may still follow a new marker. */
   noteSkipped(entry: Entry): void {
+    // A step's next try may omit a value, and a fork may take another path.
+    if (entry.origin.scopeLength && entry.kind === pb.EntryKind.VALUE) return;
+    if (entry.reused && !this.#mayHavePaid(entry)) return;
     if (!entry.key.includes("caxton-")) this.#withoutTurn.push(entry);
   }
 

@@ -36,7 +36,9 @@ export interface Ticket {
   isPlaced?: boolean;
   /** An inserted step that has held back the other outcomes for too long. */
   isOverdue?: boolean;
-  readonly isAwaited?: boolean;
+  /** How long a wait holds up its caller, if that does not depend on other operations. */
+  pauseMillis?: number;
+  readonly isAwaited: boolean;
 }
 
 /** Why nothing can be delivered. The values are bits. */
@@ -90,7 +92,7 @@ export class DeliveryQueue<T extends Ticket> {
   passed?: PassedBranches;
   readonly #stragglers?: Stragglers;
   #inserted?: Set<T>;
-  /** The waits that began beside inserted calls. They compete with those, but delay nothing. */
+  /** The waits that new code may have added. They compete with the inserted calls. */
   #added?: Set<T>;
   /** The inserted steps for which the scheduler has not yet started a timer. */
   newSteps?: T[];
@@ -263,15 +265,31 @@ export class DeliveryQueue<T extends Ticket> {
     if (this.marker) return Stall.CHANGED;
     // If the code has passed it, a step without an entry may be an old loser, and not new.
     const began = this.history.known(head.key).origin.turn;
+    const follows = this.#followsAddedWait(missing);
+    // On a busy worker, every key seems to be queued. Only a deadline's rival may really be.
+    const mayQueue = !follows || missing.origin.lagMillis || (this.races && this.open.size === 1);
     if (this.#held.length && hasPassed(missing, began))
       while (hasPassed(this.#missing(), began)) this.#pass(head);
     else if (this.#held.length) this.#admit(true);
-    else if (outsideWait && this.#overtakes(head, missing) && this.#isQueued(missing))
+    else if (outsideWait && mayQueue && this.#overtakes(head, missing) && this.#isQueued(missing))
       return Stall.BEHIND;
     // The missing entry may follow a deferred one.
     else if (last === number && this.#awaitsDeferred(head, outsideWait)) return Stall.BEHIND;
+    else if (follows) return this.#takeInserted(missing.origin.turn, outsideWait);
     else this.#skip(head, last, outsideWait);
     return this.next(outsideWait);
+  }
+
+  /** A wait can come first in its turn if that delays nothing, or little. */
+  #followsAddedWait({ kind, origin }: Entry): boolean {
+    const waits = [...(this.#added ?? [])].filter((each) => each.origin.turn === origin.turn);
+    if (!waits.length) return false;
+    // A sleep in place of another may be a renamed deadline.
+    return (
+      this.open.size === 1 ||
+      (kind !== pb.EntryKind.SLEEP &&
+        waits.some(({ pauseMillis = Infinity }) => pauseMillis <= INSERTED_MILLIS))
+    );
   }
 
   /** Lets `head` pass the overdue steps, which may themselves be waiting for it. */
@@ -291,7 +309,7 @@ export class DeliveryQueue<T extends Ticket> {
   }
 
   #takeInserted(turn: number, outsideWait: boolean): T | Stall {
-    const [first] = [...this.#inserted!, ...(this.#added ?? [])]
+    const [first] = [...(this.#inserted ?? []), ...(this.#added ?? [])]
       .filter((each) => (!each.isLocal || each.origin.turn === turn) && each.number)
       .sort((a, b) => a.number! - b.number!);
     if (!first) return this.#admit(true);

@@ -174,6 +174,7 @@ export class Operation implements Ticket {
   displaces?: string;
   isPlaced?: boolean;
   isOverdue?: boolean;
+  pauseMillis?: number;
   /** Its tries have a timeout. */
   isTimed?: boolean;
   /** The try that is running. */

@@ -41,6 +41,7 @@ export function race(live: Invocation, operation: Operation, members: Operation[
 export function join(live: Invocation, operation: Operation, members: Operation[]): void {
   const item = { join: { keys: members.map(({ key }) => key), all: true } };
   for (const member of members) member.abandoned = false;
+  if (members.every(({ isLocal }) => isLocal)) operation.pauseMillis = 0;
   startRemote(live, operation, live.history.settled(operation.key) ? undefined : item);
 }
 

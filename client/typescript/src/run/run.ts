@@ -410,6 +410,7 @@ export class Run {
   #remote(key: string, { kind, item, outcome }: plans.Plan<unknown>, promised: boolean): Operation {
     const operation = this.#begin(key, kind, item);
     if (kind === pb.EntryKind.CHILD) noteKey(operation.scope);
+    if (!promised) operation.pauseMillis = item.sleep?.millis;
     const { name, timeoutMillis } = item.receive ?? {};
     if (name) operation.signal = { name, timed: timeoutMillis !== undefined, turn: 0 };
     operation.read = (entry) => {

@@ -36,7 +36,7 @@ class History:
         self.seen = 0
         # The latest turn of an earlier pass, apart from insertions.
         self.last_turn = 0
-        self._losers: set[str] = set()
+        self.losers: set[str] = set()
         # By scope, the code's outcomes whose turn has been cleared.
         self.repaired: dict[str, list[Message]] = {}
         # The last try of each operation that was followed by a durable pause.
@@ -59,7 +59,7 @@ class History:
         self.last_turn = max(
             (e.origin.turn for e in entries if not e.origin.inserted_at), default=0
         )
-        self._losers = {entry.key for entry in entries if entry.key.startswith(LOSER)}
+        self.losers = {entry.key for entry in entries if entry.key.startswith(LOSER)}
         followers = [entry for entry in entries if entry.origin.repaired]
         for entry in entries:
             self.learn(entry)
@@ -96,7 +96,9 @@ class History:
         )
 
     def learn(self, entry: Message) -> None:
-        if self._losers and f"{LOSER}{entry.origin.inserted_at}" in self._losers:
+        is_loser = self.losers and f"{LOSER}{entry.origin.inserted_at}" in self.losers
+        # A sleep or join that began beside a loser keeps its place.
+        if is_loser and entry.kind not in (pb.ENTRY_KIND_SLEEP, pb.ENTRY_KIND_ALL):
             entry.origin.turn, entry.origin.inserted_at, entry.origin.repaired = 0, 0, True
         if entry.origin.turn and entry.key not in self.entries:
             self._by_scope.setdefault(entry.key[: entry.origin.scope_length], []).append(entry.key)
@@ -151,7 +153,10 @@ class History:
 
     def note_skipped(self, entry: Message) -> None:
         """The replay no longer waits for it, but it may still follow a new marker."""
-        if "caxton-" not in entry.key:
+        # A step's next try may omit a value, and a fork may take another path.
+        is_optional = entry.origin.scope_length and entry.kind == pb.ENTRY_KIND_VALUE
+        is_optional = is_optional or (entry.reused and not self._may_have_paid(entry))
+        if not is_optional and "caxton-" not in entry.key:
             self._without_turn.append(entry)
 
     def has_unreached(self, prefix: str, ignored: set[str]) -> bool:

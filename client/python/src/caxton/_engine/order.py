@@ -2,6 +2,7 @@
 
 import heapq
 import itertools
+import math
 import time
 from collections import deque
 from collections.abc import Callable, Iterator
@@ -47,6 +48,8 @@ class Ticket:
     is_placed = False
     # An inserted step that has held back the other outcomes for too long.
     is_overdue = False
+    # How long a wait holds up its caller, if that does not depend on other operations.
+    pause_millis = math.inf
     kind: int
 
     def __init__(self, key: str) -> None:
@@ -120,7 +123,7 @@ class DeliveryQueue(Generic[T]):
         self._arrivals = itertools.count()
         self._held: list[T] = []
         self._inserted: set[T] = set()
-        # The waits that began beside inserted calls. They compete with those, but delay nothing.
+        # The waits that new code may have added. They compete with the inserted calls.
         self._added: set[T] = set()
         # The inserted steps for which the scheduler has not yet started a timer.
         self.new_steps: list[T] = []
@@ -284,9 +287,22 @@ class DeliveryQueue(Generic[T]):
             last == number and self._awaits_deferred(head, number, outside_wait)
         ):
             return Stall.BEHIND
+        elif self._follows_added_wait(missing):
+            return self._take_inserted(missing.origin.turn, outside_wait)
         else:
             self._skip(head, last, doubtful=bool(outside_wait()))
         return self.next(outside_wait)
+
+    def _follows_added_wait(self, missing: Message) -> bool:
+        """A wait can come first in its turn if that delays nothing, or little."""
+        waits = [each for each in self._added if each.origin.turn == missing.origin.turn]
+        if not waits:
+            return False
+        # A sleep in place of another may be a renamed deadline.
+        return len(self.open) == 1 or (
+            missing.kind != pb.ENTRY_KIND_SLEEP
+            and any(each.pause_millis <= 1000 * _INSERTED_SECONDS for each in waits)
+        )
 
     def _postpone_steps(self, head: T, number: int, outside_wait: Callable[[], float]) -> None:
         """Lets `head` pass the overdue steps, which may themselves be waiting for it."""
@@ -322,7 +338,7 @@ class DeliveryQueue(Generic[T]):
             self.passed.inserted(first.origin)
             if (head := self._heap[0][2]) not in self._inserted and head not in self._added:
                 self.passed.bypass(head.key, head.origin.turn)
-            if missing and outside_wait():
+            if missing and (self._added or len(self._inserted) > 1 or outside_wait()):
                 self.passed.bypass(missing.key, missing.origin.turn)
         return self._take(first, in_order=False)
 
@@ -427,7 +443,8 @@ class DeliveryQueue(Generic[T]):
     def _pass(self, head: T, doubtful: bool) -> None:
         missing = self._expected.popleft()
         self._history.note_skipped(missing)
-        if doubtful:
+        # Its branch may also be waiting for an addition, which a withdrawal no longer shows.
+        if doubtful or self._added or self._history.losers:
             if not self.passed:
                 self.passed.lost_permit = self._holds_permit(missing)
             origin = self._history.entries[head.key].origin

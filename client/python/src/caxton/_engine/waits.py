@@ -85,6 +85,8 @@ def _succeeded(live: Invocation, member: Operation) -> bool:
 async def join(live: Invocation, operation: Operation, members: Sequence[Operation]) -> None:
     keys = [member.key for member in members]
     item = pb.RunItem(join=pb.JoinEntries(keys=keys, all=True))
+    if all(member.kind in LOCAL_KINDS for member in members):
+        operation.pause_millis = 0
     start_remote(live, operation, None if _is_recorded(live, operation, keys) else item)
     await observe(live, operation)
 

@@ -162,7 +162,9 @@ class Run(RunContext):
     async def sleep(self, key: str, duration: Duration) -> None:
         """Suspends the run for at least this long by the cluster's clock."""
         await self._linger()
-        await self._timer(key, millis=millis(duration))._result(sole=True)
+        timer = self._timer(key, millis=(length := millis(duration)))
+        timer._operation.pause_millis = length
+        await timer._result(sole=True)
 
     async def sleep_until(self, key: str, end: datetime) -> None:
         await self._linger()

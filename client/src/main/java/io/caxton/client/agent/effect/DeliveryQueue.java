@@ -39,6 +39,8 @@ final class DeliveryQueue {
     BEHIND
   }
 
+  private static final long PAUSE_MILLIS = 60_000;
+
   private record Place(int number, Operation operation) {}
 
   /** The recorded outcomes that other threads awaited when the handler last began a new effect. */
@@ -56,7 +58,7 @@ final class DeliveryQueue {
   private final Set<Operation> open = new HashSet<>();
   private final Set<Operation> inserted = new HashSet<>();
 
-  /** The waits that began beside inserted calls. They compete with those, but delay nothing. */
+  /** The waits that new code may have added. They compete with the inserted calls. */
   private final Set<Operation> addedWaits = new HashSet<>();
 
   private final List<Operation> held = new ArrayList<>();
@@ -263,7 +265,10 @@ final class DeliveryQueue {
       }
       return last == head.number ? take(head, true, deliver) : takeInserted(last + 1, deliver);
     }
-    if (expected.isBehind(missing) || (held.isEmpty() && expected.isQueued(head))) {
+    boolean follows = followsAddedWait(missing);
+    // On a busy worker, every key seems to be queued.
+    boolean mayQueue = held.isEmpty() && (!follows || activity.isHeldUp());
+    if (expected.isBehind(missing) || (mayQueue && expected.isQueued(head))) {
       return Status.BEHIND;
     }
     if (isChanged(missing)) {
@@ -273,6 +278,9 @@ final class DeliveryQueue {
       // The missing entry may follow a deferred one.
       if (last == head.number && expected.awaitsDeferred(head)) {
         return Status.BEHIND;
+      }
+      if (follows) {
+        return takeInserted(missing.getOrigin().getTurn(), deliver);
       }
       expected.skipUpTo(head, last);
     } else if (expected.hasPassed(head)) {
@@ -293,6 +301,15 @@ final class DeliveryQueue {
             .toList();
     return !waits.isEmpty()
         && expected.isBehind(missing, waits.stream().anyMatch(expiredWaits::awaits));
+  }
+
+  /** A wait can come first in its turn if that delays nothing, or little. */
+  private boolean followsAddedWait(RecordedEffect missing) {
+    // A sleep in place of another may be a renamed deadline.
+    boolean isSleep = missing.getKind() == EntryKind.ENTRY_KIND_SLEEP;
+    return addedWaits.stream()
+        .filter(each -> each.origin.getTurn() == missing.getOrigin().getTurn())
+        .anyMatch(each -> open.size() == 1 || (!isSleep && each.pauseMillis <= PAUSE_MILLIS));
   }
 
   /** Lets {@code head} pass the overdue steps, which may themselves be waiting for it. */

@@ -108,7 +108,7 @@ final class ExpectedOperations {
 
   private RecordedEffect skip() {
     RecordedEffect skipped = expected.remove();
-    // No replay reaches what a finished step began on a pool's thread. A branch may reach its own.
+    // A finished step may have begun it on a pool's thread, but so may a branch that still waits.
     if (skipped.getOrigin().getSite() == 0
         || !mayBeNested(skipped)
         || scope.waiters.stream().anyMatch(each -> !each.thread.equals(scope.main))) {

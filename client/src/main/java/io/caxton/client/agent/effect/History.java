@@ -158,7 +158,11 @@ final class History {
   }
 
   void learn(RecordedEffect entry) {
-    if (!losers.isEmpty() && losers.contains(Keys.LOSER + entry.getOrigin().getInsertedAt())) {
+    // A sleep or join that began beside a loser keeps its place.
+    if (!losers.isEmpty()
+        && entry.getKind() != EntryKind.ENTRY_KIND_SLEEP
+        && entry.getKind() != EntryKind.ENTRY_KIND_ALL
+        && losers.contains(Keys.LOSER + entry.getOrigin().getInsertedAt())) {
       entry =
           entry.toBuilder()
               .setOrigin(
@@ -236,7 +240,11 @@ final class History {
 
   /** The replay no longer waits for it, but it may still follow a new marker. */
   void noteSkipped(RecordedEffect entry) {
-    if (!entry.getKey().contains("caxton-")) {
+    // A step's next try may omit a value, and a fork may take another path.
+    boolean isOptional =
+        (entry.getOrigin().getScopeLength() > 0 && entry.getKind() == EntryKind.ENTRY_KIND_VALUE)
+            || (entry.getReused() && !mayHavePaid(entry));
+    if (!isOptional && !entry.getKey().contains("caxton-")) {
       withoutTurn.add(entry);
     }
   }

@@ -56,6 +56,9 @@ public final class Waits {
       }
       if (wait) {
         operation.caller = Thread.currentThread();
+        if (action.hasSleep() && action.getSleep().getUntilWallMillis() == 0) {
+          operation.pauseMillis = action.getSleep().getMillis();
+        }
       } else {
         live.scheduler.advance();
       }
@@ -188,6 +191,9 @@ public final class Waits {
     if (!members.isEmpty()) {
       Operation all = live.begin(key, EntryKind.ENTRY_KIND_ALL);
       synchronized (live.lock) {
+        if (members.stream().allMatch(Operation::isLocal)) {
+          all.pauseMillis = 0;
+        }
         settleIfRecorded(all);
         join(all, members);
       }

@@ -1,0 +1,134 @@
+"""A wait that new code adds before a step of a race's winner must not lead to another winner."""
+
+import asyncio
+import itertools
+
+import pytest
+
+from caxton import RetryAfter, Run, RunFailed
+from caxton._engine import divergence, order
+
+WAITS = ["sleep", "step", "all", "long sleep", "any"]
+# How far the loser had got when the winner was paid.
+LOSERS = ["ended", "running", "cancelled"]
+
+
+@pytest.fixture(autouse=True)
+def impatient(monkeypatch):
+    monkeypatch.setattr(divergence, "_REPLAYS_MAX", 1)
+    monkeypatch.setattr(order, "_INSERTED_SECONDS", 0.6)
+
+
+async def delay(run, wait, key="added"):
+    if wait.endswith("sleep"):
+        await run.sleep(key, 0.5 if wait == "sleep" else 0.7)
+    elif wait == "step":
+        await run.step(key, asyncio.sleep, 0.2)
+    else:
+        await getattr(run, wait)(key, await run.start_step(f"{key}-member", asyncio.sleep, 0.2))
+
+
+@pytest.mark.parametrize("wait", WAITS)
+@pytest.mark.parametrize("cached_runs", [0, pytest.param(100, marks=pytest.mark.long)])
+async def test_a_race_keeps_its_winner(app, wait, cached_runs):
+    paid, passes = {}, []
+
+    @app.task(backoff=0)
+    async def buy(run: Run, program: tuple[str, str, str]):
+        (place, loser, first), is_new = program, program in paid
+        has_won, has_paid, has_begun = asyncio.Event(), asyncio.Event(), asyncio.Event()
+        passes.append(program)
+
+        async def quote(name):
+            async def log_in():
+                if name != first:
+                    await has_begun.wait()
+
+            async def price():
+                if name == "bob" and not is_new:
+                    await (has_won if loser == "ended" else has_paid).wait()
+
+            for key, step in (("login", log_in), ("price", price)):
+                if is_new and (name, key) == ("ann", place):
+                    await delay(run, wait)
+                await run.step(f"{key}-{name}", step)
+                has_begun.set()
+            return name
+
+        tasks = [asyncio.create_task(quote(name)) for name in ("ann", "bob")]
+        winner = await next(asyncio.as_completed(tasks))
+        has_won.set()
+        if loser == "cancelled":
+            tasks[1].cancel()
+        elif loser == "ended":
+            await asyncio.wait(tasks)
+        await run.effect(f"pay-{winner}", lambda _: paid.setdefault(program, []).append(winner))
+        has_paid.set()
+        await asyncio.wait(tasks)
+        if run.attempt < 3:
+            raise RetryAfter(0)
+        return winner
+
+    async def outcome(program):
+        try:
+            return await buy.call(program)
+        except RunFailed as error:
+            return "rejected" if "in place of the recorded" in str(error) else error
+
+    programs = list(itertools.product(["login", "price"], LOSERS, ["ann", "bob"]))
+    async with app.worker(cached_runs=cached_runs):
+        winners = await asyncio.gather(*map(outcome, programs))
+    assert paid == {each: ["ann"] for each in programs}
+    for (_, loser, _), winner in zip(programs, winners, strict=True):
+        # A new step looks like the loser's step, if that has left no entry.
+        keeps_order = wait == "sleep" or (wait in ("step", "all") and loser != "cancelled")
+        assert winner == "ann" or (winner == "rejected" and not keeps_order)
+    assert len(passes) <= 6 * len(programs)
+
+
+async def test_a_batch_is_not_rejected(app):
+    paid = {}
+
+    @app.task(backoff=0)
+    async def buy(run: Run, program: tuple[str, int, int]):
+        (wait, changed, progress), is_new = program, run.attempt > 1
+
+        async def pay(key):
+            if not is_new and len(paid.get(program, ())) >= progress:
+                raise RetryAfter(0)
+            await run.effect(key, lambda _: paid.setdefault(program, []).append(key))
+
+        async def item(n):
+            await run.step(f"price-{n}", asyncio.sleep, n / 10)
+            if is_new and n < changed:
+                await delay(run, wait, f"added-{n}")
+            await pay(f"pay-{n}")
+
+        await asyncio.gather(*map(item, range(3)))
+        await pay("ship")
+        if run.attempt < 3:
+            raise RetryAfter(0)
+
+    programs = list(itertools.product(WAITS, [1, 3], [1, 3, 4]))
+    async with app.worker(cached_runs=0):
+        await asyncio.gather(*map(buy.call, programs))
+    assert {(*sorted(each),) for each in paid.values()} == {("pay-0", "pay-1", "pay-2", "ship")}
+
+
+@pytest.mark.parametrize("is_renamed", [False, True])
+async def test_a_new_deadline_does_not_pass_a_recorded_result(app, is_renamed):
+    @app.task(backoff=0)
+    async def buy(run: Run):
+        job = asyncio.create_task(run.step("price", int))
+        if is_renamed or run.attempt > 1:
+            deadline = asyncio.create_task(run.sleep(f"deadline-{min(run.attempt, 2)}", 0.6))
+            await asyncio.wait([job, deadline], return_when=asyncio.FIRST_COMPLETED)
+            deadline.cancel()
+            assert job.done()
+        await job
+        await run.effect("pay", lambda _: None)
+        if run.attempt < 3:
+            raise RetryAfter(0)
+
+    async with app.worker():
+        await buy.call()

@@ -1,0 +1,109 @@
+package io.caxton.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.caxton.client.agent.RetryAfter;
+import io.caxton.client.durable.DurableRun;
+import io.caxton.client.durable.WorkflowHandler;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A wait that new code adds before a step of a race's winner must not lead to another winner. */
+class AddedWaitsTest extends WorkflowTestBase {
+  private static void delay(DurableRun run, String wait) {
+    switch (wait) {
+      case "sleep" -> run.sleep("added", Duration.ofMillis(500));
+      case "all" -> run.all("added", run.startStep("member", String.class, () -> ""));
+      // The length of this sleep depends on the clock, so other outcomes pass it.
+      default -> run.sleepUntil("added", Instant.now().plusMillis(500));
+    }
+  }
+
+  private String buy(DurableRun run, String wait, String place)
+      throws InterruptedException, ExecutionException {
+    boolean isNew = !calls.isEmpty();
+    var hasPaid = new CompletableFuture<String>();
+    try (ExecutorService pool = Executors.newVirtualThreadPerTaskExecutor()) {
+      var quotes = new ExecutorCompletionService<String>(pool);
+      for (String name : List.of("ann", "bob")) {
+        var unused =
+            quotes.submit(
+                () -> {
+                  for (String key : List.of("login", "price")) {
+                    if (isNew && name.equals("ann") && key.equals(place)) {
+                      delay(run, wait);
+                    }
+                    boolean isSlow = !isNew && name.equals("bob") && key.equals("price");
+                    run.step(key + "-" + name, String.class, () -> isSlow ? hasPaid.get() : "");
+                  }
+                  return name;
+                });
+      }
+      String winner = quotes.take().get();
+      hasPaid.complete(run.effect("pay-" + winner, String.class, call -> note(winner)));
+      return winner;
+    }
+  }
+
+  private String race(String wait, String place) throws Exception {
+    var passes = new AtomicInteger();
+    WorkflowHandler<String, String> handler =
+        (run, input) -> {
+          String winner = buy(run, wait, place);
+          if (passes.incrementAndGet() < 3) {
+            throw RetryAfter.failure(Duration.ZERO, "replay");
+          }
+          return winner;
+        };
+    return start(handler).result(Duration.ofMinutes(3));
+  }
+
+  @Tag("long")
+  @ParameterizedTest
+  @CsvSource({"sleep,login", "sleep,price", "all,login", "all,price"})
+  void shouldKeepTheWinnerAfterAShortWait(String wait, String place) throws Exception {
+    assertThat(race(wait, place)).isEqualTo("ann");
+    assertThat(calls).containsExactly("ann");
+  }
+
+  @Tag("long")
+  @Timeout(value = 4, unit = TimeUnit.MINUTES)
+  @Test
+  void shouldRejectAnotherWinner() {
+    assertThatThrownBy(() -> race("date", "price"))
+        .hasMessageContaining("in place of the recorded");
+    assertThat(calls).containsExactly("ann");
+  }
+
+  @Test
+  void shouldNotReplayAgainForAWaitBeforeTheThreads() throws Exception {
+    var passes = new AtomicInteger();
+    WorkflowHandler<String, String> handler =
+        (run, input) -> {
+          if (passes.incrementAndGet() > 1) {
+            run.sleepUntil("added", Instant.ofEpochMilli(1));
+          }
+          String winner = buy(run, "", "");
+          if (passes.get() == 1) {
+            throw RetryAfter.failure(Duration.ZERO, "replay");
+          }
+          return winner;
+        };
+    assertThat(start(handler).result(PATIENCE)).isEqualTo("ann");
+    assertThat(passes).hasValueLessThanOrEqualTo(3);
+  }
+}

@@ -1,0 +1,73 @@
+// A wait that new code adds before a step of a race's winner must not lead to another winner.
+import assert from "node:assert/strict";
+import { setTimeout } from "node:timers/promises";
+import { RetryAfter, type Run } from "caxton-sdk";
+import { cases, gate, type serving } from "./serving.js";
+
+type Submit = Awaited<ReturnType<typeof serving>>["submit"];
+
+async function delay(run: Run, wait: string) {
+  if (wait === "sleep") return run.sleep("added", "500ms");
+  // The length of this sleep depends on the clock, so other outcomes pass it.
+  if (wait === "date") return run.sleepUntil("added", new Date(Date.now() + 500));
+  const member = await run.startStep("member", () => setTimeout(200));
+  return wait === "all" ? run.all("added", [member]) : run.any("added", [member]);
+}
+
+async function race(submit: Submit, wait: string, place: string, loser: string) {
+  const paid: string[] = [];
+  const handle = await submit(async (run) => {
+    const isNew = paid.length > 0;
+    const [won, settled] = [gate(), gate()];
+    const quote = async (name: string) => {
+      for (const key of ["login", "price"]) {
+        if (isNew && name === "ann" && key === place) await delay(run, wait);
+        const isSlow = !isNew && name === "bob" && key === "price";
+        const end = (loser === "ended" ? won : settled).opened;
+        await run.step(`${key}-${name}`, () => (isSlow ? end : undefined));
+      }
+      return name;
+    };
+    const quotes = [quote("ann"), quote("bob")];
+    const winner = await Promise.race(quotes);
+    won.open();
+    if (loser === "ended") await Promise.all(quotes);
+    await run.effect(`pay-${winner}`, () => paid.push(winner));
+    settled.open();
+    await Promise.all(quotes);
+    if (run.attempt < 3) throw new RetryAfter(0);
+    return winner;
+  });
+  const result = await handle.result({ timeout: "170s" }).catch(String);
+  assert.deepEqual(paid, ["ann"], `${wait} before ${place}, with a loser that has ${loser}`);
+  return String(result);
+}
+
+function races(submit: Submit, waits: string[]) {
+  const each = (wait: string, place: string) =>
+    ["ended", "not ended"].map((loser) => race(submit, wait, place, loser));
+  return Promise.all(waits.flatMap((wait) => [...each(wait, "login"), ...each(wait, "price")]));
+}
+
+cases(0, {
+  async "long: a short wait keeps the winner"({ submit }) {
+    assert.deepEqual(new Set(await races(submit, ["sleep", "all"])), new Set(["ann"]));
+  },
+
+  async "long: another wait keeps the winner or fails the run"({ submit }) {
+    for (const result of await races(submit, ["date", "any"]))
+      assert.match(result, /^ann$|in place of the recorded/);
+  },
+
+  async "a wait in sequential code needs no further replays"({ call }) {
+    let passes = 0;
+    await call(async (run) => {
+      passes++;
+      await run.step("a", () => 1);
+      if (run.attempt > 1) await run.sleepUntil("added", new Date(0));
+      await run.step("b", () => 1);
+      if (run.attempt < 3) throw new RetryAfter(0);
+    });
+    assert.ok(passes <= 4, `${passes} passes`);
+  },
+});
