@@ -6,9 +6,11 @@ import itertools
 import pytest
 
 from caxton import RetryAfter, Run, RunFailed
-from caxton._engine import divergence, order
+from caxton._engine import added_waits, divergence
+from caxton._protocol import pb
+from caxton._runtime import run_sync
 
-WAITS = ["sleep", "step", "all", "long sleep", "any"]
+WAITS = ["sleep", "sleeps", "step", "all", "long sleep", "any"]
 # How far the loser had got when the winner was paid.
 LOSERS = ["ended", "running", "cancelled"]
 
@@ -16,12 +18,14 @@ LOSERS = ["ended", "running", "cancelled"]
 @pytest.fixture(autouse=True)
 def impatient(monkeypatch):
     monkeypatch.setattr(divergence, "_REPLAYS_MAX", 1)
-    monkeypatch.setattr(order, "_INSERTED_SECONDS", 0.6)
+    monkeypatch.setattr(added_waits, "_HELD_MILLIS_MAX", 1500)
 
 
 async def delay(run, wait, key="added"):
-    if wait.endswith("sleep"):
-        await run.sleep(key, 0.5 if wait == "sleep" else 0.7)
+    if wait == "sleeps":
+        await run.sleep(f"{key}-first", 0.1)
+    if "sleep" in wait:
+        await run.sleep(key, 1.6 if wait == "long sleep" else 0.3)
     elif wait == "step":
         await run.step(key, asyncio.sleep, 0.2)
     else:
@@ -81,7 +85,7 @@ async def test_a_race_keeps_its_winner(app, wait, cached_runs):
     assert paid == {each: ["ann"] for each in programs}
     for (_, loser, _), winner in zip(programs, winners, strict=True):
         # A new step looks like the loser's step, if that has left no entry.
-        keeps_order = wait == "sleep" or (wait in ("step", "all") and loser != "cancelled")
+        keeps_order = wait.startswith("sleep") or (wait in ("step", "all") and loser != "cancelled")
         assert winner == "ann" or (winner == "rejected" and not keeps_order)
     assert len(passes) <= 6 * len(programs)
 
@@ -115,20 +119,72 @@ async def test_a_batch_is_not_rejected(app):
     assert {(*sorted(each),) for each in paid.values()} == {("pay-0", "pay-1", "pay-2", "ship")}
 
 
-@pytest.mark.parametrize("is_renamed", [False, True])
-async def test_a_new_deadline_does_not_pass_a_recorded_result(app, is_renamed):
+async def in_time(run, key, work):
+    job, deadline = asyncio.create_task(work), asyncio.create_task(run.sleep(key, 1.4))
+    await asyncio.wait([job, deadline], return_when=asyncio.FIRST_COMPLETED)
+    deadline.cancel()
+    return job.done()
+
+
+@pytest.mark.parametrize("change", ["added", "renamed", "added, with a removed step"])
+async def test_a_new_deadline_does_not_pass_a_recorded_result(app, change):
+    results = []
+
     @app.task(backoff=0)
     async def buy(run: Run):
-        job = asyncio.create_task(run.step("price", int))
-        if is_renamed or run.attempt > 1:
-            deadline = asyncio.create_task(run.sleep(f"deadline-{min(run.attempt, 2)}", 0.6))
-            await asyncio.wait([job, deadline], return_when=asyncio.FIRST_COMPLETED)
-            deadline.cancel()
-            assert job.done()
-        await job
-        await run.effect("pay", lambda _: None)
+        async def book():
+            if run.attempt == 1 and "removed" in change:
+                await run.step("log", int)
+            return await run.effect("book", lambda _: True)
+
+        has_deadline = change == "renamed" or run.attempt > 1
+        key = f"deadline-{min(run.attempt, 2)}"
+        results.append(await (in_time(run, key, book()) if has_deadline else book()))
         if run.attempt < 3:
             raise RetryAfter(0)
 
     async with app.worker():
         await buy.call()
+    assert all(results)
+
+
+def test_a_forks_deadline_does_not_pass_a_reused_result(app):
+    @app.task
+    async def buy(run: Run, is_large: bool):
+        async def book():
+            await asyncio.gather(*(run.step(key, int) for key in ["review"] * is_large + ["quote"]))
+            await run.step("order", int)
+
+        return await in_time(run, "deadline", book())
+
+    with app.worker():
+        (handle := buy.submit_sync(True)).result_sync(30)
+        request = pb.ForkRunRequest(task_id=handle.id, from_key="order", payload=b"false")
+        fork = run_sync(app.client._transport.call("ForkRun", request))
+        assert buy.handle(fork.task_id).result_sync(30)
+
+
+async def test_a_new_loop_can_poll_for_another_branch(app):
+    polls = []
+
+    @app.task(backoff=0)
+    async def buy(run: Run):
+        is_ready, numbers = asyncio.Event(), itertools.count()
+
+        async def prepare():
+            await run.step("prepare", int)
+            is_ready.set()
+
+        async def order():
+            while run.attempt > 1 and not is_ready.is_set():
+                await run.sleep(f"poll-{next(numbers)}", 0.05)
+            await run.step("order", int)
+
+        await asyncio.gather(prepare(), order())
+        polls.append(next(numbers))
+        if run.attempt < 3:
+            raise RetryAfter(0)
+
+    async with app.worker():
+        await (await buy.submit()).result(timeout=30)
+    assert polls == [0, 3, 3]

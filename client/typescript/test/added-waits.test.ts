@@ -2,12 +2,13 @@
 import assert from "node:assert/strict";
 import { setTimeout } from "node:timers/promises";
 import { RetryAfter, type Run } from "caxton-sdk";
-import { cases, gate, type serving } from "./serving.js";
+import { cases, gate, replay, type serving } from "./serving.js";
 
 type Submit = Awaited<ReturnType<typeof serving>>["submit"];
 
 async function delay(run: Run, wait: string) {
-  if (wait === "sleep") return run.sleep("added", "500ms");
+  if (wait === "sleeps") await run.sleep("first", "100ms");
+  if (wait.startsWith("sleep")) return run.sleep("added", "500ms");
   // The length of this sleep depends on the clock, so other outcomes pass it.
   if (wait === "date") return run.sleepUntil("added", new Date(Date.now() + 500));
   const member = await run.startStep("member", () => setTimeout(200));
@@ -51,12 +52,38 @@ function races(submit: Submit, waits: string[]) {
 
 cases(0, {
   async "long: a short wait keeps the winner"({ submit }) {
-    assert.deepEqual(new Set(await races(submit, ["sleep", "all"])), new Set(["ann"]));
+    assert.deepEqual(new Set(await races(submit, ["sleep", "sleeps", "all"])), new Set(["ann"]));
   },
 
   async "long: another wait keeps the winner or fails the run"({ submit }) {
     for (const result of await races(submit, ["date", "any"]))
       assert.match(result, /^ann$|in place of the recorded/);
+  },
+
+  async "long: a new deadline does not pass a result that followed a removed step"({ call }) {
+    const results: unknown[] = [];
+    await call(async (run) => {
+      if (run.attempt === 1) await run.step("log", () => 1);
+      const booking = run.effect("book", () => "booked");
+      const deadlines = run.attempt > 1 ? [run.sleep("deadline", "20s")] : [];
+      results.push(await Promise.race([booking, ...deadlines]));
+      if (run.attempt < 3) throw new RetryAfter(0);
+    });
+    assert.deepEqual(new Set(results), new Set(["booked"]));
+  },
+
+  async "long: a new loop can poll for another branch"({ submit }) {
+    const handle = await submit(async (run) => {
+      const done = new Set<number>();
+      const order = async () => {
+        for (let n = 0; run.attempt > 1 && !done.size; n++) await run.sleep(`poll-${n}`, "10ms");
+        await run.step("order", () => 1);
+      };
+      await Promise.all([run.step("prepare", () => 1).then((n) => done.add(n)), order()]);
+      replay(run);
+      return done.size;
+    });
+    assert.equal(await handle.result({ timeout: "170s" }), 1);
   },
 
   async "a wait in sequential code needs no further replays"({ call }) {

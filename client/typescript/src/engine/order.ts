@@ -1,6 +1,7 @@
 // Decides which outcome the code of one scope observes next.
 import { Latch } from "../latch.js";
 import { pb } from "../protocol/index.js";
+import { AddedWaits } from "./added-waits.js";
 import { now } from "../time.js";
 import { isBusy, isQueued, isQueuedFirst, nameOf, noteBegun, watch } from "./contention.js";
 import type { Entry, History } from "./history.js";
@@ -38,6 +39,8 @@ export interface Ticket {
   isOverdue?: boolean;
   /** How long a wait holds up its caller, if that does not depend on other operations. */
   pauseMillis?: number;
+  /** For how long added waits had held up its turn when it began. */
+  heldMillis?: number;
   readonly isAwaited: boolean;
 }
 
@@ -92,8 +95,7 @@ export class DeliveryQueue<T extends Ticket> {
   passed?: PassedBranches;
   readonly #stragglers?: Stragglers;
   #inserted?: Set<T>;
-  /** The waits that new code may have added. They compete with the inserted calls. */
-  #added?: Set<T>;
+  #added?: AddedWaits<T>;
   /** The inserted steps for which the scheduler has not yet started a timer. */
   newSteps?: T[];
   #replaying: boolean;
@@ -265,7 +267,7 @@ export class DeliveryQueue<T extends Ticket> {
     if (this.marker) return Stall.CHANGED;
     // If the code has passed it, a step without an entry may be an old loser, and not new.
     const began = this.history.known(head.key).origin.turn;
-    const follows = this.#followsAddedWait(missing);
+    const follows = this.#added?.precede(missing, this.open, this.history);
     // On a busy worker, every key seems to be queued. Only a deadline's rival may really be.
     const mayQueue = !follows || missing.origin.lagMillis || (this.races && this.open.size === 1);
     if (this.#held.length && hasPassed(missing, began))
@@ -278,18 +280,6 @@ export class DeliveryQueue<T extends Ticket> {
     else if (follows) return this.#takeInserted(missing.origin.turn, outsideWait);
     else this.#skip(head, last, outsideWait);
     return this.next(outsideWait);
-  }
-
-  /** A wait can come first in its turn if that delays nothing, or little. */
-  #followsAddedWait({ kind, origin }: Entry): boolean {
-    const waits = [...(this.#added ?? [])].filter((each) => each.origin.turn === origin.turn);
-    if (!waits.length) return false;
-    // A sleep in place of another may be a renamed deadline.
-    return (
-      this.open.size === 1 ||
-      (kind !== pb.EntryKind.SLEEP &&
-        waits.some(({ pauseMillis = Infinity }) => pauseMillis <= INSERTED_MILLIS))
-    );
   }
 
   /** Lets `head` pass the overdue steps, which may themselves be waiting for it. */
@@ -495,7 +485,7 @@ export class DeliveryQueue<T extends Ticket> {
   #insert(ticket: T, turn: number, insertedAt: number): void {
     ticket.origin = { ...ticket.origin, turn, insertedAt };
     if (ticket.isLocal) (this.#inserted ??= new Set()).add(ticket);
-    else (this.#added ??= new Set()).add(ticket);
+    else (this.#added ??= new AddedWaits()).add(ticket);
   }
 
   #take(ticket: T, inOrder: boolean): T | Stall {
@@ -507,6 +497,7 @@ export class DeliveryQueue<T extends Ticket> {
       this.lastSignal = Math.max(this.lastSignal, ticket.number!);
     if (!this.#held.length && !this.#inserted?.size) this.passed?.advanced();
     this.#stragglers?.restart();
+    this.#added?.delivered(ticket, inOrder);
     this.remove(ticket);
     this.reacting = true;
     if (!this.open.size) this.#since = now();

@@ -175,6 +175,7 @@ export class Operation implements Ticket {
   isPlaced?: boolean;
   isOverdue?: boolean;
   pauseMillis?: number;
+  heldMillis?: number;
   /** Its tries have a timeout. */
   isTimed?: boolean;
   /** The try that is running. */

@@ -2,7 +2,6 @@
 
 import heapq
 import itertools
-import math
 import time
 from collections import deque
 from collections.abc import Callable, Iterator
@@ -10,6 +9,7 @@ from enum import Enum, auto
 from typing import Generic, TypeVar
 
 from caxton._engine import contention, lowered_limits
+from caxton._engine.added_waits import AddedWaits
 from caxton._engine.gridlock import gridlock
 from caxton._engine.history import History
 from caxton._engine.passed_branches import PassedBranches
@@ -49,7 +49,9 @@ class Ticket:
     # An inserted step that has held back the other outcomes for too long.
     is_overdue = False
     # How long a wait holds up its caller, if that does not depend on other operations.
-    pause_millis = math.inf
+    pause_millis: int | None = None
+    # For how long added waits had held up its turn when it began.
+    held_millis = 0.0
     kind: int
 
     def __init__(self, key: str) -> None:
@@ -123,8 +125,7 @@ class DeliveryQueue(Generic[T]):
         self._arrivals = itertools.count()
         self._held: list[T] = []
         self._inserted: set[T] = set()
-        # The waits that new code may have added. They compete with the inserted calls.
-        self._added: set[T] = set()
+        self._added: AddedWaits[T] = AddedWaits()
         # The inserted steps for which the scheduler has not yet started a timer.
         self.new_steps: list[T] = []
         self.position = 0
@@ -287,22 +288,11 @@ class DeliveryQueue(Generic[T]):
             last == number and self._awaits_deferred(head, number, outside_wait)
         ):
             return Stall.BEHIND
-        elif self._follows_added_wait(missing):
+        elif self._added.precede(missing, self.open, self._history):
             return self._take_inserted(missing.origin.turn, outside_wait)
         else:
             self._skip(head, last, doubtful=bool(outside_wait()))
         return self.next(outside_wait)
-
-    def _follows_added_wait(self, missing: Message) -> bool:
-        """A wait can come first in its turn if that delays nothing, or little."""
-        waits = [each for each in self._added if each.origin.turn == missing.origin.turn]
-        if not waits:
-            return False
-        # A sleep in place of another may be a renamed deadline.
-        return len(self.open) == 1 or (
-            missing.kind != pb.ENTRY_KIND_SLEEP
-            and any(each.pause_millis <= 1000 * _INSERTED_SECONDS for each in waits)
-        )
 
     def _postpone_steps(self, head: T, number: int, outside_wait: Callable[[], float]) -> None:
         """Lets `head` pass the overdue steps, which may themselves be waiting for it."""
@@ -541,6 +531,7 @@ class DeliveryQueue(Generic[T]):
             self.passed.advanced()
         if self.stragglers:
             self.stragglers.restart()
+        self._added.delivered(ticket, in_order)
         self.remove(ticket)
         self.reacting = True
         if not self.open:

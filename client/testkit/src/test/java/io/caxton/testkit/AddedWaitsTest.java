@@ -27,6 +27,7 @@ class AddedWaitsTest extends WorkflowTestBase {
   private static void delay(DurableRun run, String wait) {
     switch (wait) {
       case "sleep" -> run.sleep("added", Duration.ofMillis(500));
+      case "sleeps" -> List.of("a", "b").forEach(key -> run.sleep(key, Duration.ofMillis(100)));
       case "all" -> run.all("added", run.startStep("member", String.class, () -> ""));
       // The length of this sleep depends on the clock, so other outcomes pass it.
       default -> run.sleepUntil("added", Instant.now().plusMillis(500));
@@ -74,7 +75,7 @@ class AddedWaitsTest extends WorkflowTestBase {
 
   @Tag("long")
   @ParameterizedTest
-  @CsvSource({"sleep,login", "sleep,price", "all,login", "all,price"})
+  @CsvSource({"sleep,login", "sleep,price", "sleeps,price", "all,login", "all,price"})
   void shouldKeepTheWinnerAfterAShortWait(String wait, String place) throws Exception {
     assertThat(race(wait, place)).isEqualTo("ann");
     assertThat(calls).containsExactly("ann");

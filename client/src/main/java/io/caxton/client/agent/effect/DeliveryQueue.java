@@ -39,8 +39,6 @@ final class DeliveryQueue {
     BEHIND
   }
 
-  private static final long PAUSE_MILLIS = 60_000;
-
   private record Place(int number, Operation operation) {}
 
   /** The recorded outcomes that other threads awaited when the handler last began a new effect. */
@@ -57,10 +55,7 @@ final class DeliveryQueue {
   private final ExpiredWaits expiredWaits;
   private final Set<Operation> open = new HashSet<>();
   private final Set<Operation> inserted = new HashSet<>();
-
-  /** The waits that new code may have added. They compete with the inserted calls. */
-  private final Set<Operation> addedWaits = new HashSet<>();
-
+  private final AddedWaits addedWaits = new AddedWaits();
   private final List<Operation> held = new ArrayList<>();
   private final PriorityQueue<Place> heap =
       new PriorityQueue<>(Comparator.comparingInt(Place::number));
@@ -104,7 +99,11 @@ final class DeliveryQueue {
     }
     if (known != null && known.getOrigin().getInsertedAt() > 0) {
       operation.origin = known.getOrigin();
-      (operation.isLocal() ? inserted : addedWaits).add(operation);
+      if (operation.isLocal()) {
+        inserted.add(operation);
+      } else {
+        addedWaits.add(operation);
+      }
     } else if (awaited) {
       // A lag also tells a replay to expect a pool's thread, which it cannot see in advance.
       boolean own = Thread.currentThread().equals(operation.scope.main);
@@ -265,7 +264,7 @@ final class DeliveryQueue {
       }
       return last == head.number ? take(head, true, deliver) : takeInserted(last + 1, deliver);
     }
-    boolean follows = followsAddedWait(missing);
+    boolean follows = addedWaits.precede(missing, open, history);
     // On a busy worker, every key seems to be queued.
     boolean mayQueue = held.isEmpty() && (!follows || activity.isHeldUp());
     if (expected.isBehind(missing) || (mayQueue && expected.isQueued(head))) {
@@ -301,15 +300,6 @@ final class DeliveryQueue {
             .toList();
     return !waits.isEmpty()
         && expected.isBehind(missing, waits.stream().anyMatch(expiredWaits::awaits));
-  }
-
-  /** A wait can come first in its turn if that delays nothing, or little. */
-  private boolean followsAddedWait(RecordedEffect missing) {
-    // A sleep in place of another may be a renamed deadline.
-    boolean isSleep = missing.getKind() == EntryKind.ENTRY_KIND_SLEEP;
-    return addedWaits.stream()
-        .filter(each -> each.origin.getTurn() == missing.getOrigin().getTurn())
-        .anyMatch(each -> open.size() == 1 || (!isSleep && each.pauseMillis <= PAUSE_MILLIS));
   }
 
   /** Lets {@code head} pass the overdue steps, which may themselves be waiting for it. */
@@ -427,6 +417,7 @@ final class DeliveryQueue {
           .filter(each -> each != null && each.getOrigin().getInsertedAt() == 0)
           .forEach(expected.passed::bypass);
     }
+    addedWaits.delivered(operation, inOrder);
     remove(operation);
     reacting = true;
     if (open.isEmpty()) {

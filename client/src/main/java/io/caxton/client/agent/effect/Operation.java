@@ -30,8 +30,8 @@ public final class Operation {
   /** An inserted step that has held back the other outcomes for too long. */
   boolean overdue;
 
-  /** How long a wait holds up its caller, if that does not depend on other operations. */
-  long pauseMillis = Long.MAX_VALUE;
+  /** How long a wait holds up its caller, or -1 if that depends on other operations. */
+  long pauseMillis = -1;
 
   /** The number of its outcome, or 0 until that is known. */
   int number;
