@@ -119,8 +119,26 @@ async def test_a_batch_is_not_rejected(app):
     assert {(*sorted(each),) for each in paid.values()} == {("pay-0", "pay-1", "pay-2", "ship")}
 
 
-async def in_time(run, key, work):
-    job, deadline = asyncio.create_task(work), asyncio.create_task(run.sleep(key, 1.4))
+async def test_replaced_branches_without_effects_are_not_rejected(app):
+    paid = []
+
+    @app.task(backoff=0)
+    async def buy(run: Run, program: tuple[list[str], list[str]]):
+        age = min(run.attempt, 2)
+        branches = enumerate(program[age - 1])
+        await asyncio.gather(*(delay(run, wait, f"{'ab'[age - 1]}-{n}") for n, wait in branches))
+        await run.effect("pay", lambda _: paid.append(run.id))
+        if run.attempt < 3:
+            raise RetryAfter(0)
+
+    shapes = [["step"], ["sleep"], ["step", "step"], ["sleep", "sleep"], ["step", "long sleep"]]
+    async with app.worker(cached_runs=0):
+        await asyncio.gather(*map(buy.call, itertools.product(shapes, shapes)))
+    assert len(paid) == len(set(paid)) == len(shapes) ** 2
+
+
+async def in_time(run, key, work, seconds=1.4):
+    job, deadline = asyncio.create_task(work), asyncio.create_task(run.sleep(key, seconds))
     await asyncio.wait([job, deadline], return_when=asyncio.FIRST_COMPLETED)
     deadline.cancel()
     return job.done()
@@ -148,14 +166,21 @@ async def test_a_new_deadline_does_not_pass_a_recorded_result(app, change):
     assert all(results)
 
 
-def test_a_forks_deadline_does_not_pass_a_reused_result(app):
+def test_a_forks_deadline_does_not_pass_a_reused_result(app, monkeypatch):
+    monkeypatch.setattr(added_waits, "_HELD_MILLIS_MAX", 60_000)
+
     @app.task
     async def buy(run: Run, is_large: bool):
-        async def book():
-            await asyncio.gather(*(run.step(key, int) for key in ["review"] * is_large + ["quote"]))
-            await run.step("order", int)
+        async def review():
+            if is_large:
+                await run.step("review", int)
+                await run.effect("escalate", lambda _: None)
 
-        return await in_time(run, "deadline", book())
+        async def book():
+            await asyncio.gather(review(), run.step("quote", asyncio.sleep, 0.2))
+            await run.effect("order", lambda _: None)
+
+        return await in_time(run, "deadline", book(), seconds=20)
 
     with app.worker():
         (handle := buy.submit_sync(True)).result_sync(30)

@@ -328,8 +328,10 @@ class DeliveryQueue(Generic[T]):
             self.passed.inserted(first.origin)
             if (head := self._heap[0][2]) not in self._inserted and head not in self._added:
                 self.passed.bypass(head.key, head.origin.turn)
-            if missing and (self._added or len(self._inserted) > 1 or outside_wait()):
+            if missing and outside_wait():
                 self.passed.bypass(missing.key, missing.origin.turn)
+            elif missing and not missing.reused and (self._added or len(self._inserted) > 1):
+                self.passed.bypass(missing.key, missing.origin.turn, may_be_removed=True)
         return self._take(first, in_order=False)
 
     def missing(self) -> Message | None:
@@ -433,13 +435,15 @@ class DeliveryQueue(Generic[T]):
     def _pass(self, head: T, doubtful: bool) -> None:
         missing = self._expected.popleft()
         self._history.note_skipped(missing)
-        # Its branch may also be waiting for an addition, which a withdrawal no longer shows.
-        if doubtful or self._added or self._history.losers:
+        if doubtful:
             if not self.passed:
                 self.passed.lost_permit = self._holds_permit(missing)
             origin = self._history.entries[head.key].origin
             raced = origin.turn <= missing.outcome or origin.lag_millis > 0 or len(self.open) > 1
             self.passed.add(missing.key, missing.outcome, raced)
+        elif (self._added or self._history.losers) and not (missing.reused or head in self._added):
+            # Its branch may be waiting for an addition, which a withdrawal no longer shows.
+            self.passed.add(missing.key, missing.outcome, raced=False)
 
     def _skip(self, head: T, number: int, doubtful: bool) -> None:
         while (missing := self.missing()) and missing.origin.turn <= number:

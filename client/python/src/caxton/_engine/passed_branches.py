@@ -40,6 +40,8 @@ class PassedBranches:
         self.lost_permit = False
         # The first key that an inserted operation has passed.
         self._bypassed = ""
+        # New code may have removed that key, so only another effect shows another winner.
+        self._may_be_removed = False
         # Another call from one of these is the same addition in another item.
         self._added_sites: set[int] = set()
         self._insertions: set[int] = set()
@@ -74,9 +76,9 @@ class PassedBranches:
         insertions, self._insertions = sorted(self._insertions), set()
         return [f"{LOSER}{at}" for at in insertions if self._bypassed in self._turns or certain]
 
-    def bypass(self, key: str, turn: int) -> None:
-        if self._bypassed not in self._turns:
-            self._bypassed = key
+    def bypass(self, key: str, turn: int, may_be_removed: bool = False) -> None:
+        if self._bypassed not in self._turns or (self._may_be_removed and not may_be_removed):
+            self._bypassed, self._may_be_removed = key, may_be_removed
         self._note(key, turn)
 
     def _note(self, key: str, turn: int) -> None:
@@ -108,13 +110,13 @@ class PassedBranches:
         """Returns the passed operation that led to this one before, if another has done so now."""
         if not self.joined or not (recorded := self._history.entries.get(key)):
             return ""
-        origin = recorded.origin
+        origin, bypassed = recorded.origin, "" if self._may_be_removed else self._bypassed
         cause = self._by_outcome.get(origin.turn - 1, "")
-        has_other_cause = origin.turn <= position or self._bypassed
+        has_other_cause = origin.turn <= position or bypassed
         if has_other_cause and cause in self._turns and cause not in self._history.reached:
             return cause
         is_early = origin.turn > position + 1 and not origin.lag_millis
-        return self._bypassed if is_early and self._bypassed in self._turns else ""
+        return bypassed if is_early and bypassed in self._turns else ""
 
     def rival(self, key: str, origin: Message, threads: bool) -> tuple[str, bool]:
         """Returns the recorded call that a new one may replace, and whether to reject it."""
