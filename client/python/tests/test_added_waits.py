@@ -2,6 +2,7 @@
 
 import asyncio
 import itertools
+from collections import Counter
 
 import pytest
 
@@ -63,7 +64,7 @@ async def test_a_race_keeps_its_winner(app, wait, cached_runs):
         winner = await next(asyncio.as_completed(tasks))
         has_won.set()
         if loser == "cancelled":
-            tasks[1].cancel()
+            tasks[winner == "ann"].cancel()
         elif loser == "ended":
             await asyncio.wait(tasks)
         await run.effect(f"pay-{winner}", lambda _: paid.setdefault(program, []).append(winner))
@@ -135,6 +136,25 @@ async def test_replaced_branches_without_effects_are_not_rejected(app):
     async with app.worker(cached_runs=0):
         await asyncio.gather(*map(buy.call, itertools.product(shapes, shapes)))
     assert len(paid) == len(set(paid)) == len(shapes) ** 2
+
+
+async def test_new_branches_can_precede_a_new_effect(app):
+    paid = []
+
+    @app.task(backoff=0)
+    async def buy(run: Run, waits: list[str]):
+        if run.attempt > 1:
+            await asyncio.gather(*(delay(run, wait, f"new-{n}") for n, wait in enumerate(waits)))
+            await run.effect("notify", lambda _: paid.append(run.id))
+        await run.step("price", int)
+        await run.effect("pay", lambda _: paid.append(run.id))
+        if run.attempt < 3:
+            raise RetryAfter(0)
+
+    programs = [*([each] for each in WAITS), *map(list, itertools.product(WAITS, WAITS))]
+    async with app.worker(cached_runs=0):
+        await asyncio.gather(*map(buy.call, programs))
+    assert set(Counter(paid).values()) == {2}
 
 
 async def in_time(run, key, work, seconds=1.4):

@@ -330,8 +330,8 @@ class DeliveryQueue(Generic[T]):
                 self.passed.bypass(head.key, head.origin.turn)
             if missing and outside_wait():
                 self.passed.bypass(missing.key, missing.origin.turn)
-            elif missing and not missing.reused and (self._added or len(self._inserted) > 1):
-                self.passed.bypass(missing.key, missing.origin.turn, may_be_removed=True)
+            elif missing and not missing.reused and len(self._inserted) + len(self._added) > 1:
+                self.passed.suspect(missing.key, missing.origin.turn)
         return self._take(first, in_order=False)
 
     def missing(self) -> Message | None:
@@ -535,6 +535,9 @@ class DeliveryQueue(Generic[T]):
             self.passed.advanced()
         if self.stragglers:
             self.stragglers.restart()
+        is_last = len(self._inserted) + len(self._added) == 1 and ticket.origin.inserted_at
+        if is_last and ticket.is_awaited():
+            self.passed.end_suspicion()
         self._added.delivered(ticket, in_order)
         self.remove(ticket)
         self.reacting = True

@@ -41,7 +41,7 @@ class PassedBranches:
         # The first key that an inserted operation has passed.
         self._bypassed = ""
         # New code may have removed that key, so only another effect shows another winner.
-        self._may_be_removed = False
+        self._is_suspected = False
         # Another call from one of these is the same addition in another item.
         self._added_sites: set[int] = set()
         self._insertions: set[int] = set()
@@ -76,10 +76,23 @@ class PassedBranches:
         insertions, self._insertions = sorted(self._insertions), set()
         return [f"{LOSER}{at}" for at in insertions if self._bypassed in self._turns or certain]
 
-    def bypass(self, key: str, turn: int, may_be_removed: bool = False) -> None:
-        if self._bypassed not in self._turns or (self._may_be_removed and not may_be_removed):
-            self._bypassed, self._may_be_removed = key, may_be_removed
+    def bypass(self, key: str, turn: int) -> None:
+        self.end_suspicion()
+        if self._bypassed not in self._turns:
+            self._bypassed = key
         self._note(key, turn)
+
+    def suspect(self, key: str, turn: int) -> None:
+        """The key may follow another addition, and have lost a race while that was open."""
+        if not self:
+            self.bypass(key, turn)
+            self._is_suspected = bool(self)
+
+    def end_suspicion(self) -> None:
+        if self._is_suspected:
+            self._is_suspected = False
+            self.discard(self._bypassed)
+            self._bypassed = ""
 
     def _note(self, key: str, turn: int) -> None:
         if turn and "caxton-" not in key:
@@ -110,7 +123,7 @@ class PassedBranches:
         """Returns the passed operation that led to this one before, if another has done so now."""
         if not self.joined or not (recorded := self._history.entries.get(key)):
             return ""
-        origin, bypassed = recorded.origin, "" if self._may_be_removed else self._bypassed
+        origin, bypassed = recorded.origin, "" if self._is_suspected else self._bypassed
         cause = self._by_outcome.get(origin.turn - 1, "")
         has_other_cause = origin.turn <= position or bypassed
         if has_other_cause and cause in self._turns and cause not in self._history.reached:
@@ -126,7 +139,8 @@ class PassedBranches:
         )
         if is_addition or self._first > origin.turn or key in history.entries:
             return "", False
-        if not self.joined and (self.tolerant or history.reached.issuperset(self._turns)):
+        is_tolerant = self.tolerant or self._is_suspected
+        if not self.joined and (is_tolerant or history.reached.issuperset(self._turns)):
             return "", False
         passed, sibling = min(self._turns, key=self._turns.__getitem__), ""
         for each in history.begun_in(""):
@@ -157,4 +171,4 @@ class PassedBranches:
 
     def _clear(self) -> None:
         self._turns, self._first, self.joined, self.observer = {}, math.inf, False, 0
-        self._bypassed = ""
+        self._bypassed, self._is_suspected = "", False
