@@ -157,6 +157,47 @@ async def test_new_branches_can_precede_a_new_effect(app):
     assert set(Counter(paid).values()) == {2}
 
 
+async def test_a_race_can_follow_removed_operations(app):
+    @app.task(backoff=0)
+    async def buy(run: Run):
+        if run.attempt == 1:
+            await run.step("check", int)
+            await run.effect("notify", lambda _: None)
+            raise RetryAfter(0)
+        quotes = [run.step(f"quote-{n}", asyncio.sleep, n, n) for n in range(2)]
+        winner = await next(asyncio.as_completed(quotes))
+        return await run.effect("pay", lambda _: winner)
+
+    async with app.worker():
+        assert await buy.call() == 0
+
+
+def test_a_fork_keeps_the_winner_after_an_added_sleep(app):
+    paid = []
+
+    @app.task(backoff=0)
+    async def buy(run: Run):
+        async def quote(name, seconds):
+            if paid and name == "ann":
+                await run.sleep("added", 0.5)
+            return await run.step(name, asyncio.sleep, seconds, name)
+
+        quotes = [asyncio.create_task(quote("ann", 0)), asyncio.create_task(quote("bob", 0.3))]
+        winner = await next(asyncio.as_completed(quotes))
+        is_new = bool(paid)
+        await run.effect(f"pay-{winner}", lambda _: paid.append(winner))
+        await asyncio.wait(quotes)
+        if not is_new:
+            raise RetryAfter(0)
+        return await run.step("summary", str, winner)
+
+    with app.worker():
+        winner = (handle := buy.submit_sync()).result_sync(30)
+        request = pb.ForkRunRequest(task_id=handle.id, from_key="summary")
+        fork = run_sync(app.client._transport.call("ForkRun", request))
+        assert (buy.handle(fork.task_id).result_sync(30), paid) == (winner, [winner])
+
+
 async def in_time(run, key, work, seconds=1.4):
     job, deadline = asyncio.create_task(work), asyncio.create_task(run.sleep(key, seconds))
     await asyncio.wait([job, deadline], return_when=asyncio.FIRST_COMPLETED)

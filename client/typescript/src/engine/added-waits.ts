@@ -29,9 +29,11 @@ export class AddedWaits<T extends Ticket> extends Set<T> {
   precede({ kind, origin, outcome, reused }: Entry, open: Set<T>, history: History): boolean {
     const waits = [...this].filter((each) => each.origin.turn === origin.turn);
     if (!waits.length || open.size === 1) return waits.length > 0;
-    // A fork may take another path, and a sleep in place of an old one may be its new name.
+    // A fork may take another path beside a wait of its own.
+    const counts = (wait: T) => isBrief(wait) && (!reused || history.settled(wait.key)?.reused);
+    // A sleep in place of an old one may be its new name.
     const isSleep = kind === pb.EntryKind.SLEEP && !origin.insertedAt;
-    if (reused || isSleep || !waits.some(isBrief)) return false;
+    if (isSleep || !waits.some(counts)) return false;
     // The code has removed the entry if it has begun an operation that once followed it.
     const turnOf = ({ key }: T) => history.entries.get(key)?.origin.turn ?? 0;
     return !outcome || open.values().every((each) => turnOf(each) <= outcome);

@@ -35,9 +35,14 @@ class AddedWaits[T: Ticket](set[T]):
         waits = [each for each in self if each.origin.turn == missing.origin.turn]
         if not waits or len(open) == 1:
             return bool(waits)
-        # A fork may take another path, and a sleep in place of an old one may be its new name.
+        if missing.reused:
+            # A fork may take another path beside a wait of its own.
+            waits = [
+                each for each in waits if (known := history.settled(each.key)) and known.reused
+            ]
+        # A sleep in place of an old one may be its new name.
         is_sleep = missing.kind == pb.ENTRY_KIND_SLEEP and not missing.origin.inserted_at
-        if missing.reused or is_sleep or not any(map(_is_brief, waits)):
+        if is_sleep or not any(map(_is_brief, waits)):
             return False
         # The code has removed the entry if it has begun an operation that once followed it.
         begun = filter(None, (history.entries.get(each.key) for each in open))

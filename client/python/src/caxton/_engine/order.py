@@ -330,7 +330,7 @@ class DeliveryQueue(Generic[T]):
                 self.passed.bypass(head.key, head.origin.turn)
             if missing and outside_wait():
                 self.passed.bypass(missing.key, missing.origin.turn)
-            elif missing and not missing.reused and len(self._inserted) + len(self._added) > 1:
+            elif missing and _may_race(missing) and len(self._inserted) + len(self._added) > 1:
                 self.passed.suspect(missing.key, missing.origin.turn)
         return self._take(first, in_order=False)
 
@@ -441,7 +441,9 @@ class DeliveryQueue(Generic[T]):
             origin = self._history.entries[head.key].origin
             raced = origin.turn <= missing.outcome or origin.lag_millis > 0 or len(self.open) > 1
             self.passed.add(missing.key, missing.outcome, raced)
-        elif (self._added or self._history.losers) and not (missing.reused or head in self._added):
+        elif (
+            (self._added or self._history.losers) and _may_race(missing) and head not in self._added
+        ):
             # Its branch may be waiting for an addition, which a withdrawal no longer shows.
             self.passed.add(missing.key, missing.outcome, raced=False)
 
@@ -544,6 +546,11 @@ class DeliveryQueue(Generic[T]):
         if not self.open:
             self._since = time.monotonic()
         return ticket
+
+
+def _may_race(missing: Message) -> bool:
+    """Whether a branch began it, and no fork has chosen another path."""
+    return bool(missing.origin.site) and not missing.reused
 
 
 def _patience(expected: deque[Message]) -> float:

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -54,10 +55,15 @@ final class AddedWaits {
     if (beside.isEmpty() || open.size() == 1) {
       return !beside.isEmpty();
     }
-    // A fork may take another path, and a sleep in place of an old one may be its new name.
+    // A fork may take another path beside a wait of its own.
+    Predicate<Operation> counts =
+        each ->
+            !missing.getReused()
+                || history.find(each.key).filter(RecordedEffect::getReused).isPresent();
+    // A sleep in place of an old one may be its new name.
     boolean isSleep =
         missing.getKind() == EntryKind.ENTRY_KIND_SLEEP && missing.getOrigin().getInsertedAt() == 0;
-    if (missing.getReused() || isSleep || beside.stream().noneMatch(this::isBrief)) {
+    if (isSleep || beside.stream().filter(counts).noneMatch(this::isBrief)) {
       return false;
     }
     // The code has removed the entry if it has begun an operation that once followed it.
