@@ -157,6 +157,26 @@ async def test_new_branches_can_precede_a_new_effect(app):
     assert set(Counter(paid).values()) == {2}
 
 
+async def test_new_branches_with_effects_can_precede_old_branches(app):
+    paid = []
+
+    @app.task(backoff=0)
+    async def buy(run: Run):
+        async def item(n):
+            await asyncio.create_task(run.step(f"check-{n}", asyncio.sleep, n / 2))
+            await run.effect(f"notify-{n}", lambda _: paid.append(n))
+
+        await asyncio.gather(*map(item, range(2 if run.attempt > 1 else 0)))
+        await asyncio.gather(run.step("x", int), run.step("y", int))
+        await run.effect("pay", lambda _: paid.append("pay"))
+        if run.attempt < 3:
+            raise RetryAfter(0)
+
+    async with app.worker():
+        await buy.call()
+    assert Counter(paid) == Counter(["pay", 0, 1])
+
+
 async def test_a_race_can_follow_removed_operations(app):
     @app.task(backoff=0)
     async def buy(run: Run):

@@ -29,7 +29,7 @@ export class AddedWaits<T extends Ticket> extends Set<T> {
   precede({ kind, origin, outcome, reused }: Entry, open: Set<T>, history: History): boolean {
     const waits = [...this].filter((each) => each.origin.turn === origin.turn);
     if (!waits.length || open.size === 1) return waits.length > 0;
-    // A fork may take another path beside a wait of its own.
+    // A fork may take another path, so only a wait that it has inherited counts.
     const counts = (wait: T) => isBrief(wait) && (!reused || history.settled(wait.key)?.reused);
     // A sleep in place of an old one may be its new name.
     const isSleep = kind === pb.EntryKind.SLEEP && !origin.insertedAt;

@@ -36,7 +36,7 @@ class AddedWaits[T: Ticket](set[T]):
         if not waits or len(open) == 1:
             return bool(waits)
         if missing.reused:
-            # A fork may take another path beside a wait of its own.
+            # A fork may take another path, so only a wait that it has inherited counts.
             waits = [
                 each for each in waits if (known := history.settled(each.key)) and known.reused
             ]

@@ -55,7 +55,7 @@ final class AddedWaits {
     if (beside.isEmpty() || open.size() == 1) {
       return !beside.isEmpty();
     }
-    // A fork may take another path beside a wait of its own.
+    // A fork may take another path, so only a wait that it has inherited counts.
     Predicate<Operation> counts =
         each ->
             !missing.getReused()
