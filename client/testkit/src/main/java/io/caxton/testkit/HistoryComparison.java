@@ -152,12 +152,7 @@ final class HistoryComparison {
     failure = Optional.empty();
     FutureTask<ByteString> call = new FutureTask<>(this::handle);
     Thread main = Thread.ofVirtual().unstarted(call);
-    log =
-        new ReplayLog(
-            identity,
-            entries,
-            !added.isEmpty(),
-            () -> !main.equals(Thread.currentThread()) && !unreached().isEmpty());
+    log = new ReplayLog(identity, entries, !added.isEmpty(), main, () -> !unreached().isEmpty());
     main.start();
     try {
       result = Optional.of(call.get(timeout.toMillis(), TimeUnit.MILLISECONDS));

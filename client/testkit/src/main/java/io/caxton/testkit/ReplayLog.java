@@ -1,5 +1,6 @@
 package io.caxton.testkit;
 
+import com.google.protobuf.ByteString;
 import io.caxton.client.agent.effect.RunLog;
 import io.caxton.client.store.References;
 import io.caxton.testkit.ReplayReport.Difference;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
@@ -51,7 +53,9 @@ final class ReplayLog implements RunLog {
   private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private final Object identity;
-  private final BooleanSupplier maySiblingsFollow;
+  private final boolean changed;
+  private final Thread main;
+  private final BooleanSupplier hasUnreached;
   private long reachedNanos;
   private final List<RecordedEffect> entries;
   private final Map<String, RecordedEffect> byKey = new HashMap<>();
@@ -75,9 +79,12 @@ final class ReplayLog implements RunLog {
       Object identity,
       List<RecordedEffect> entries,
       boolean changed,
-      BooleanSupplier maySiblingsFollow) {
+      Thread main,
+      BooleanSupplier hasUnreached) {
     this.identity = identity;
-    this.maySiblingsFollow = maySiblingsFollow;
+    this.changed = changed;
+    this.main = main;
+    this.hasUnreached = hasUnreached;
     this.entries =
         changed
             ? entries.stream().map(entry -> entry.toBuilder().clearOrigin().build()).toList()
@@ -109,31 +116,51 @@ final class ReplayLog implements RunLog {
       throw stopAt(Stop.Reason.CHANGED_KIND, key);
     }
     // Deciding here keeps the order of keys independent of the threads that steps run on.
-    if (entry == null && kind != EntryKind.ENTRY_KIND_VALUE) {
+    if (entry == null && kind != EntryKind.ENTRY_KIND_VALUE && !mayHaveLost(key)) {
       stop = Optional.of(new Stop(Stop.Reason.UNRECORDED, key));
     }
+  }
+
+  /** A thread's step leaves no entry if it loses a race. */
+  private boolean mayHaveLost(String key) {
+    return !changed
+        && !byKey.containsKey(key)
+        && reached.get(key) == EntryKind.ENTRY_KIND_STEP
+        && !main.equals(callers.get(key));
+  }
+
+  @Override
+  public synchronized Callable<ByteString> stepCode(String key, Callable<ByteString> body) {
+    if (!mayHaveLost(key) || !Thread.currentThread().equals(callers.get(key))) {
+      return RunLog.super.stepCode(key, body);
+    }
+    // If the handler does not go on without the step, it is new, and its record ends the replay.
+    return () -> {
+      awaitSiblings(() -> true);
+      return ByteString.EMPTY;
+    };
   }
 
   @Override
   public synchronized void beforeCall(String key) {
     if (!Thread.currentThread().equals(callers.get(key))) {
       concurrent.add(key);
-    } else {
-      awaitSiblings();
+    } else if (!main.equals(Thread.currentThread())) {
+      try {
+        awaitSiblings(hasUnreached);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
     }
     throw stopAt(key);
   }
 
-  /** An unfinished tool kept its thread in the recorded run too, while the other tools went on. */
-  private synchronized void awaitSiblings() {
-    try {
-      while (stop.isEmpty()
-          && System.nanoTime() - reachedNanos < QUIET_NANOS
-          && maySiblingsFollow.getAsBoolean()) {
-        wait(50);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+  /** An unfinished call kept its thread in the recorded run too, while the others went on. */
+  private synchronized void awaitSiblings(BooleanSupplier mayFollow) throws InterruptedException {
+    while (stop.isEmpty()
+        && System.nanoTime() - reachedNanos < QUIET_NANOS
+        && mayFollow.getAsBoolean()) {
+      wait(50);
     }
   }
 

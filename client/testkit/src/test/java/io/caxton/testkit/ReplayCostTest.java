@@ -123,7 +123,11 @@ class ReplayCostTest extends WorkflowTestBase {
             proxy(
                 RunLog.class,
                 (self, method, arguments) ->
-                    note(method.getName()).equals("record") ? recorded : References.NONE),
+                    switch (note(method.getName())) {
+                      case "record" -> recorded;
+                      case "stepCode" -> arguments[1];
+                      default -> References.NONE;
+                    }),
             RunItem.newBuilder(),
             "",
             () -> false,
@@ -167,7 +171,10 @@ class ReplayCostTest extends WorkflowTestBase {
 
   private Stream<String> networkCalls() {
     return calls.stream()
-        .filter(name -> !Set.of("reached", "beforeCall", "references", "identity").contains(name));
+        .filter(
+            name ->
+                !Set.of("reached", "beforeCall", "stepCode", "references", "identity")
+                    .contains(name));
   }
 
   private static <T> T proxy(Class<T> type, InvocationHandler handler) {

@@ -1,5 +1,6 @@
 package io.caxton.client.agent.effect;
 
+import com.google.protobuf.ByteString;
 import io.caxton.client.store.References;
 import io.caxton.v1.EntryKind;
 import io.caxton.v1.GetRunResponse;
@@ -9,6 +10,7 @@ import io.caxton.v1.RunItem;
 import io.caxton.v1.RunResult;
 import io.caxton.v1.TaskOutcome;
 import java.util.List;
+import java.util.concurrent.Callable;
 
 /**
  * Where a {@link LiveRun} reads and records: a cluster, or an exported history in a replay test.
@@ -57,4 +59,10 @@ public interface RunLog {
 
   /** Called when a step or effect has no final outcome. An exception ends the attempt. */
   default void beforeCall(String key) {}
+
+  /** Returns the code to run for a step that has no final outcome. */
+  default Callable<ByteString> stepCode(String key, Callable<ByteString> body) {
+    beforeCall(key);
+    return body;
+  }
 }

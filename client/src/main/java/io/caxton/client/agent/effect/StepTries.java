@@ -62,10 +62,10 @@ final class StepTries {
   }
 
   private void produce(int redrivenTries) {
-    live.journal.log.beforeCall(operation.key);
+    Callable<ByteString> code = live.journal.log.stepCode(operation.key, body);
     long begun = Threads.millis();
     try {
-      tryUntilOutcome(redrivenTries);
+      tryUntilOutcome(code, redrivenTries);
     } catch (UnusableResult unusable) {
       record.setFailure(unusable.getMessage()).setResult(unusable.kept);
     } catch (Dropped dropped) {
@@ -80,7 +80,7 @@ final class StepTries {
     record.setDurationMillis(Threads.millis() - begun);
   }
 
-  private void tryUntilOutcome(int redrivenTries) {
+  private void tryUntilOutcome(Callable<ByteString> code, int redrivenTries) {
     Tries tries = new Tries(operation, policy);
     int failures = Math.max(0, live.history.pausedTry(operation.key) - redrivenTries);
     while (true) {
@@ -98,7 +98,7 @@ final class StepTries {
         given =
             kept.isPresent()
                 ? kept.get()
-                : tries.once("step", redrivenTries + failures + 1, body, started, true);
+                : tries.once("step", redrivenTries + failures + 1, code, started, true);
         if (live.observer.losesResult(operation.key)) {
           continue;
         }
