@@ -91,6 +91,48 @@ async def test_a_race_keeps_its_winner(app, wait, cached_runs):
     assert len(passes) <= 6 * len(programs)
 
 
+@pytest.mark.parametrize("spawns", [False, pytest.param(True, marks=pytest.mark.long)])
+async def test_only_one_winner_acts_after_additions_to_both_branches(app, spawns):
+    acted = {}
+
+    @app.task(backoff=0)
+    async def decide(run: Run, program: tuple[str, str, str]):
+        (*waits, loser), is_new = program, run.attempt > 1
+        has_won, has_acted = asyncio.Event(), asyncio.Event()
+
+        async def ask(action, wait):
+            async def answer():
+                if action == "refund" and not is_new:
+                    await (has_won if loser == "ended" else has_acted).wait()
+
+            if is_new and wait:
+                await delay(run, wait, f"added-{action}")
+            await run.step(f"ask-{action}", answer)
+            return action
+
+        tasks = list(map(asyncio.create_task, map(ask, ["ship", "refund"], waits)))
+        winner = await next(asyncio.as_completed(tasks))
+        has_won.set()
+        if loser == "cancelled":
+            tasks[winner == "ship"].cancel()
+        elif loser == "ended":
+            await asyncio.wait(tasks)
+        effect = run.effect(winner, lambda _: acted.setdefault(program, []).append(winner))
+        await (asyncio.create_task(effect) if spawns else effect)
+        has_acted.set()
+        await asyncio.wait(tasks)
+        if not is_new:
+            raise RetryAfter(0)
+        return winner
+
+    waits = ["step", "sleep", "long sleep"]
+    programs = list(itertools.product(waits, ["", *waits], LOSERS))
+    async with app.worker(cached_runs=0):
+        results = await asyncio.gather(*map(decide.call, programs), return_exceptions=True)
+    assert acted == {each: ["ship"] for each in programs}
+    assert all(each == "ship" or "in place of the recorded" in str(each) for each in results)
+
+
 async def test_a_batch_is_not_rejected(app):
     paid = {}
 
@@ -168,13 +210,13 @@ async def test_new_branches_with_effects_can_precede_old_branches(app):
 
         await asyncio.gather(*map(item, range(2 if run.attempt > 1 else 0)))
         await asyncio.gather(run.step("x", int), run.step("y", int))
-        await run.effect("pay", lambda _: paid.append("pay"))
+        await run.effect("notify-owner", lambda _: paid.append("owner"))
         if run.attempt < 3:
             raise RetryAfter(0)
 
     async with app.worker():
         await buy.call()
-    assert Counter(paid) == Counter(["pay", 0, 1])
+    assert Counter(paid) == Counter(["owner", 0, 1])
 
 
 async def test_a_race_can_follow_removed_operations(app):

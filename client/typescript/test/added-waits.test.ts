@@ -6,15 +6,17 @@ import { cases, gate, replay, type serving } from "./serving.js";
 
 type Submit = Awaited<ReturnType<typeof serving>>["submit"];
 
-async function delay(run: Run, wait: string) {
-  if (wait === "sleeps") await run.sleep("first", "100ms");
-  if (wait.startsWith("sleep")) return run.sleep("added", "500ms");
+async function delay(run: Run, wait: string, key: string) {
+  if (wait === "step") return run.step(key, () => setTimeout(200));
+  if (wait === "sleeps") await run.sleep(`${key}-first`, "100ms");
+  if (wait.startsWith("sleep")) return run.sleep(key, "500ms");
   // The length of this sleep depends on the clock, so other outcomes pass it.
-  if (wait === "date") return run.sleepUntil("added", new Date(Date.now() + 500));
-  const member = await run.startStep("member", () => setTimeout(200));
-  return wait === "all" ? run.all("added", [member]) : run.any("added", [member]);
+  if (wait === "date") return run.sleepUntil(key, new Date(Date.now() + 500));
+  const member = await run.startStep(`${key}-member`, () => setTimeout(200));
+  return wait === "all" ? run.all(key, [member]) : run.any(key, [member]);
 }
 
+/** `wait` names what Ann gains, and after a plus sign what Bob gains. */
 async function race(submit: Submit, wait: string, place: string, loser: string) {
   const paid: string[] = [];
   const handle = await submit(async (run) => {
@@ -22,7 +24,8 @@ async function race(submit: Submit, wait: string, place: string, loser: string) 
     const [won, settled] = [gate(), gate()];
     const quote = async (name: string) => {
       for (const key of ["login", "price"]) {
-        if (isNew && name === "ann" && key === place) await delay(run, wait);
+        const added = wait.split("+")[name === "ann" ? 0 : 1];
+        if (isNew && added && key === place) await delay(run, added, `added-${name}`);
         const isSlow = !isNew && name === "bob" && key === "price";
         const end = (loser === "ended" ? won : settled).opened;
         await run.step(`${key}-${name}`, () => (isSlow ? end : undefined));
@@ -57,6 +60,12 @@ cases(0, {
 
   async "long: another wait keeps the winner or fails the run"({ submit }) {
     for (const result of await races(submit, ["date", "any"]))
+      assert.match(result, /^ann$|in place of the recorded/);
+  },
+
+  async "long: additions to both branches keep the winner or fail the run"({ submit }) {
+    const pairs = ["step+sleep", "sleep+step", "date+step", "date+sleep"];
+    for (const result of await races(submit, pairs))
       assert.match(result, /^ann$|in place of the recorded/);
   },
 

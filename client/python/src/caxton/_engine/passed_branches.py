@@ -1,7 +1,6 @@
 """Notices that the code has made another choice because a replay went on without a slow branch."""
 
 import math
-import re
 
 from caxton._engine.contention import name_of
 from caxton._engine.history import LOSER, History
@@ -28,12 +27,6 @@ def lost_race(winner: str, key: str) -> FinalFailure:
     )
 
 
-def _ends(key: str) -> set[str]:
-    """Returns the first and the last word, one of which `pay-ann` shares with `pay-bob`."""
-    words = re.findall(r"[^\W\d_]+", key)
-    return {*words[:1], *words[-1:]}
-
-
 class PassedBranches:
     """The items of a batch are independent, so only code that has joined branches is rejected."""
 
@@ -47,7 +40,7 @@ class PassedBranches:
         self.lost_permit = False
         # The first key that an inserted operation has passed.
         self._bypassed = ""
-        # That key may not have raced at all, so only a call with a similar key is rejected.
+        # That key may not have raced at all.
         self._is_suspected = False
         # Another call from one of these is the same addition in another item.
         self._added_sites: set[int] = set()
@@ -65,6 +58,8 @@ class PassedBranches:
         return bool(self._turns)
 
     def add(self, key: str, outcome: int, raced: bool) -> None:
+        if key == self._bypassed:
+            self.end_suspicion()
         # Otherwise sequential code has probably been reordered.
         if raced:
             self._by_outcome[outcome] = key
@@ -155,8 +150,8 @@ class PassedBranches:
                 continue
             if threads and each.origin.site:
                 continue  # Threads take their permits in any order.
-            if self._is_suspected and _ends(each.key).isdisjoint(_ends(key)):
-                continue
+            if self._is_suspected and origin.site and not each.origin.site:
+                continue  # A new branch's call does not replace one of the handler's own.
             name = name_of(each.key)
             removed = 0 < each.outcome < self._reached or name == name_of(passed)
             if not removed and (each.kind in _CALLS or history.has_acted_in(each.key)):

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.caxton.client.agent.RetryAfter;
 import io.caxton.client.durable.DurableRun;
+import io.caxton.client.durable.RunFailed;
 import io.caxton.client.durable.WorkflowHandler;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,19 +22,23 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A wait that new code adds before a step of a race's winner must not lead to another winner. */
 class AddedWaitsTest extends WorkflowTestBase {
-  private static void delay(DurableRun run, String wait) {
+  private static void delay(DurableRun run, String wait, String key) {
     switch (wait) {
-      case "sleep" -> run.sleep("added", Duration.ofMillis(500));
-      case "sleeps" -> List.of("a", "b").forEach(key -> run.sleep(key, Duration.ofMillis(100)));
-      case "all" -> run.all("added", run.startStep("member", String.class, () -> ""));
+      case "" -> {}
+      case "step" -> run.step(key, () -> {});
+      case "sleep" -> run.sleep(key, Duration.ofMillis(500));
+      case "sleeps" -> List.of("a", "b").forEach(n -> run.sleep(key + n, Duration.ofMillis(100)));
+      case "all" -> run.all(key, run.startStep(key + "-member", String.class, () -> ""));
       // The length of this sleep depends on the clock, so other outcomes pass it.
-      default -> run.sleepUntil("added", Instant.now().plusMillis(500));
+      default -> run.sleepUntil(key, Instant.now().plusMillis(500));
     }
   }
 
+  /** {@code wait} names what Ann gains, and after a plus sign what Bob gains. */
   private String buy(DurableRun run, String wait, String place)
       throws InterruptedException, ExecutionException {
     boolean isNew = !calls.isEmpty();
@@ -45,8 +50,11 @@ class AddedWaitsTest extends WorkflowTestBase {
             quotes.submit(
                 () -> {
                   for (String key : List.of("login", "price")) {
-                    if (isNew && name.equals("ann") && key.equals(place)) {
-                      delay(run, wait);
+                    if (isNew && key.equals(place)) {
+                      delay(
+                          run,
+                          (wait + "+").split("\\+", -1)[name.equals("ann") ? 0 : 1],
+                          "added-" + name);
                     }
                     boolean isSlow = !isNew && name.equals("bob") && key.equals("price");
                     run.step(key + "-" + name, String.class, () -> isSlow ? hasPaid.get() : "");
@@ -87,6 +95,19 @@ class AddedWaitsTest extends WorkflowTestBase {
   void shouldRejectAnotherWinner() {
     assertThatThrownBy(() -> race("date", "price"))
         .hasMessageContaining("in place of the recorded");
+    assertThat(calls).containsExactly("ann");
+  }
+
+  @Tag("long")
+  @Timeout(value = 4, unit = TimeUnit.MINUTES)
+  @ParameterizedTest
+  @ValueSource(strings = {"step+sleep", "sleep+step", "date+step", "date+sleep"})
+  void shouldPayOneWinnerAfterAdditionsToBothBranches(String waits) throws Exception {
+    try {
+      assertThat(race(waits, "price")).isEqualTo("ann");
+    } catch (RunFailed rejected) {
+      assertThat(rejected).hasMessageContaining("in place of the recorded");
+    }
     assertThat(calls).containsExactly("ann");
   }
 
