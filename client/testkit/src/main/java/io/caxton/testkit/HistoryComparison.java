@@ -240,7 +240,10 @@ final class HistoryComparison {
         .setKind(kind)
         .setState(EffectState.EFFECT_STATE_DONE)
         .setDerived(write.hasAsk() || write.hasDelegate())
-        .setResult(write.hasStep() ? write.getStep().getResult() : ByteString.copyFromUtf8("null"))
+        .setResult(
+            write.getStep().getValue()
+                ? write.getStep().getResult()
+                : ByteString.copyFromUtf8("null"))
         .setQuestion(
             Question.newBuilder()
                 .setAsked(asked)

@@ -110,21 +110,21 @@ class RunReplayRaceTest extends WorkflowTestBase {
   @Tag("long")
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
-  void shouldReportANewStepOfAJoinedThread(int place) {
-    RunHandle<String> handle = start(joined(List.of("first")));
+  void shouldReportANewStepOfAJoinedThreadAndLaterChanges(int place) {
+    RunHandle<String> handle = start(joined(List.of("first"), "pay"));
     result(handle.id());
     var keys = place == 0 ? List.of("new", "first") : List.of("first", "new");
-    assertThat(exported(handle).against(FLOW, joined(keys)).differences())
+    assertThat(exported(handle).against(FLOW, joined(keys, "charge")).differences())
         .extracting(each -> each.kind() + " " + each.key())
-        .containsExactly("ADDED new");
+        .containsExactly("ADDED new", "RENAMED charge");
   }
 
-  private WorkflowHandler<String, String> joined(List<String> keys) {
+  private WorkflowHandler<String, String> joined(List<String> keys, String payment) {
     return (run, input) -> {
       try (ExecutorService pool = Executors.newVirtualThreadPerTaskExecutor()) {
         pool.execute(() -> keys.forEach(key -> run.step(key, String.class, () -> note(key))));
       }
-      return "";
+      return run.effect(payment, String.class, call -> note("paid"));
     };
   }
 }
