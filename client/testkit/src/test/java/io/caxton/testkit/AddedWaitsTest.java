@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.caxton.client.agent.RetryAfter;
 import io.caxton.client.durable.DurableRun;
 import io.caxton.client.durable.RunFailed;
+import io.caxton.client.durable.RunHandle;
 import io.caxton.client.durable.WorkflowHandler;
 import java.time.Duration;
 import java.time.Instant;
@@ -109,6 +110,38 @@ class AddedWaitsTest extends WorkflowTestBase {
       assertThat(rejected).hasMessageContaining("in place of the recorded");
     }
     assertThat(calls).containsExactly("ann");
+  }
+
+  @Tag("long")
+  @Test
+  void shouldNotWaitAgainForRecordedAdditions() throws Exception {
+    var passes = new AtomicInteger();
+    WorkflowHandler<String, String> handler =
+        (run, input) -> {
+          boolean isNew = passes.incrementAndGet() > 1;
+          try (ExecutorService pool = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (String name : List.of("ann", "bob", "eve")) {
+              pool.execute(
+                  () -> {
+                    run.step("price-" + name, () -> {});
+                    delay(run, isNew ? "sleep" : "", "nap-" + name);
+                    delay(run, isNew ? "step" : "", "check-" + name);
+                    run.effect("pay-" + name, String.class, call -> note(name));
+                  });
+            }
+          }
+          replayOnce(run);
+          return "";
+        };
+    RunHandle<String> handle = start(handler);
+    handle.result(Duration.ofMinutes(3));
+    assertThat(calls).containsExactlyInAnyOrder("ann", "bob", "eve");
+    // A replay that waits for a missing entry takes at least five seconds.
+    RunReplay.ofJson(caxton.export(handle.id()))
+        .input(bytes("\"input\"").toByteArray())
+        .timeout(Duration.ofSeconds(5))
+        .against(FLOW, handler)
+        .assertCompatible();
   }
 
   @Test

@@ -73,6 +73,13 @@ final class AddedWaits {
             .allMatch(each -> each.getOrigin().getTurn() <= missing.getOutcome());
   }
 
+  /** Whether an earlier pass added the missing entry after one of these waits had ended. */
+  boolean endedBefore(RecordedEffect missing) {
+    return stream()
+        .filter(each -> each.origin.getTurn() == missing.getOrigin().getTurn())
+        .anyMatch(each -> each.number > 0 && each.number < missing.getOrigin().getInsertedAt());
+  }
+
   private boolean isBrief(Operation wait) {
     return wait.pauseMillis >= 0 && waits.get(wait) + wait.pauseMillis <= HELD_MILLIS_MAX;
   }

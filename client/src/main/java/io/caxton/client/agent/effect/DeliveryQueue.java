@@ -265,6 +265,9 @@ final class DeliveryQueue {
       return last == head.number ? take(head, true, deliver) : takeInserted(last + 1, deliver);
     }
     boolean follows = addedWaits.precede(missing, open, history);
+    if (follows && held.isEmpty() && addedWaits.endedBefore(missing)) {
+      return takeInserted(missing.getOrigin().getTurn(), deliver);
+    }
     // On a busy worker, every key seems to be queued.
     boolean mayQueue = held.isEmpty() && (!follows || activity.isHeldUp());
     if (expected.isBehind(missing) || (mayQueue && expected.isQueued(head))) {
