@@ -144,6 +144,43 @@ class AddedWaitsTest extends WorkflowTestBase {
         .assertCompatible();
   }
 
+  /** The plain sleeps stand for unrecorded work, during which the new deadline ends. */
+  @Tag("long")
+  @Test
+  void shouldKeepTheWinnerIfANewWaitFollowedANewDeadline() throws Exception {
+    WorkflowHandler<String, String> handler =
+        (run, input) -> {
+          int attempt = run.task().attempt();
+          try (ExecutorService pool = Executors.newVirtualThreadPerTaskExecutor()) {
+            var race = new ExecutorCompletionService<String>(pool);
+            var unused =
+                race.submit(
+                    () -> {
+                      Thread.sleep(attempt == 2 ? 2000 : 0);
+                      return run.step("book", String.class, () -> "confirm");
+                    });
+            if (attempt > 1) {
+              unused = race.submit(() -> delay(run, "sleep", "deadline"), "cancel");
+              unused =
+                  pool.submit(
+                      () -> {
+                        Thread.sleep(1200);
+                        delay(run, "sleep", "reminder");
+                        return "";
+                      });
+            }
+            String winner = race.take().get();
+            run.effect(winner, String.class, call -> note(winner));
+          }
+          if (attempt < 3) {
+            throw RetryAfter.failure(Duration.ZERO, "replay");
+          }
+          return "";
+        };
+    start(handler).result(Duration.ofMinutes(3));
+    assertThat(calls).containsExactly("confirm");
+  }
+
   @Test
   void shouldNotReplayAgainForAWaitBeforeTheThreads() throws Exception {
     var passes = new AtomicInteger();

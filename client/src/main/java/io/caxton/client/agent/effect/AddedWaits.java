@@ -73,11 +73,18 @@ final class AddedWaits {
             .allMatch(each -> each.getOrigin().getTurn() <= missing.getOutcome());
   }
 
-  /** Whether an earlier pass added the missing entry after one of these waits had ended. */
+  /**
+   * Whether an earlier pass added the missing call after one of these waits had ended. That wait
+   * comes first even if the call begins, so a replay need not wait for the call.
+   */
   boolean endedBefore(RecordedEffect missing) {
-    return stream()
-        .filter(each -> each.origin.getTurn() == missing.getOrigin().getTurn())
-        .anyMatch(each -> each.number > 0 && each.number < missing.getOrigin().getInsertedAt());
+    boolean isCall =
+        missing.getKind() == EntryKind.ENTRY_KIND_STEP
+            || missing.getKind() == EntryKind.ENTRY_KIND_EFFECT;
+    return isCall
+        && stream()
+            .filter(each -> each.origin.getTurn() == missing.getOrigin().getTurn())
+            .anyMatch(each -> each.number > 0 && each.number < missing.getOrigin().getInsertedAt());
   }
 
   private boolean isBrief(Operation wait) {
