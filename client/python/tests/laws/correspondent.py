@@ -2,6 +2,7 @@
 
 import asyncio
 import json
+from contextlib import suppress
 
 from caxton import CaxtonError, Handle, NotFound, QuotaExceeded, TaskFinished
 from caxton._protocol import pb
@@ -37,9 +38,13 @@ class Correspondent:
         for run, name in self._sent:
             self._spawn(self._signal(run, name))
 
-    def stop(self):
+    async def stop(self):
         while self._tasks:
             self._tasks.pop().cancel()
+        # The client still delivers a cancelled signal, which would overtake the resent ones in
+        # the restored cluster. It sends signals in order, so this one waits for the others.
+        with suppress(NotFound):
+            await persist(Handle(self._client, "nobody").signal, "barrier")
 
     def _spawn(self, work):
         self._tasks.append(self._batch.spawn(work))

@@ -27,11 +27,12 @@ async def restore(batch, kind, random):
             await _backup("create", folder, "--addresses", node.address)
         _signal_workers(batch, signal.SIGCONT)
         await _let_run(batch, random.randint(6, 16))
-        with batch.fault(kind):
-            batch.outside.stop()
-            node.kill()
-            shutil.rmtree(node.data)
-            await _backup("restore", folder, "--data-dir", node.data, *RESTORES[kind])
+        with batch.holding_input():
+            await batch.outside.stop()
+            with batch.fault(kind):
+                node.kill()
+                shutil.rmtree(node.data)
+                await _backup("restore", folder, "--data-dir", node.data, *RESTORES[kind])
     with batch.fault("held" if RESTORES[kind] else "restart"):
         node.start([*batch.cluster._options, "--bootstrap"])
         await asyncio.to_thread(batch.cluster.start)
