@@ -110,7 +110,7 @@ async def test_only_one_winner_acts_after_additions_to_both_branches(app, spawns
             await run.step(f"ask-{action}", answer)
             return action
 
-        tasks = list(map(asyncio.create_task, map(ask, ["ship", "refund"], waits)))
+        tasks = list(map(asyncio.create_task, map(ask, ["ship", "refund"], waits, strict=True)))
         winner = await next(asyncio.as_completed(tasks))
         has_won.set()
         if loser == "cancelled":
