@@ -40,7 +40,7 @@ class PassedBranches:
         self.lost_permit = False
         # The first key that an inserted operation has passed.
         self._bypassed = ""
-        # That key may not have raced at all.
+        # Whether `_bypassed` is only a guess from `suspect`, which later evidence withdraws.
         self._is_suspected = False
         # Another call from one of these is the same addition in another item.
         self._added_sites: set[int] = set()
@@ -59,7 +59,7 @@ class PassedBranches:
 
     def add(self, key: str, outcome: int, raced: bool) -> None:
         if key == self._bypassed:
-            self.end_suspicion()
+            self.end_suspicion()  # The key has certainly been passed, so the guess is obsolete.
         # Otherwise sequential code has probably been reordered.
         if raced:
             self._by_outcome[outcome] = key
