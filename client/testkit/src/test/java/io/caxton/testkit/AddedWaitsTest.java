@@ -31,6 +31,7 @@ class AddedWaitsTest extends WorkflowTestBase {
     switch (wait) {
       case "" -> {}
       case "step" -> run.step(key, () -> {});
+      case "value" -> run.now(key);
       case "sleep" -> run.sleep(key, Duration.ofMillis(500));
       case "sleeps" -> List.of("a", "b").forEach(n -> run.sleep(key + n, Duration.ofMillis(100)));
       case "all" -> run.all(key, run.startStep(key + "-member", String.class, () -> ""));
@@ -113,8 +114,9 @@ class AddedWaitsTest extends WorkflowTestBase {
   }
 
   @Tag("long")
-  @Test
-  void shouldNotWaitAgainForRecordedAdditions() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"step", "value"})
+  void shouldNotWaitAgainForRecordedAdditions(String check) throws Exception {
     var passes = new AtomicInteger();
     WorkflowHandler<String, String> handler =
         (run, input) -> {
@@ -125,7 +127,7 @@ class AddedWaitsTest extends WorkflowTestBase {
                   () -> {
                     run.step("price-" + name, () -> {});
                     delay(run, isNew ? "sleep" : "", "nap-" + name);
-                    delay(run, isNew ? "step" : "", "check-" + name);
+                    delay(run, isNew ? check : "", "check-" + name);
                     run.effect("pay-" + name, String.class, call -> note(name));
                   });
             }

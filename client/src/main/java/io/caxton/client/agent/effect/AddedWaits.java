@@ -74,14 +74,11 @@ final class AddedWaits {
   }
 
   /**
-   * Whether an earlier pass added the missing call after one of these waits had ended. That wait
-   * comes first even if the call begins, so a replay need not wait for the call.
+   * Whether an earlier pass added the missing call or value after one of these waits had ended.
+   * That wait comes first even if the entry begins, so a replay need not wait for the entry.
    */
   boolean endedBefore(RecordedEffect missing) {
-    boolean isCall =
-        missing.getKind() == EntryKind.ENTRY_KIND_STEP
-            || missing.getKind() == EntryKind.ENTRY_KIND_EFFECT;
-    return isCall
+    return Operation.isLocal(missing.getKind())
         && stream()
             .filter(each -> each.origin.getTurn() == missing.getOrigin().getTurn())
             .anyMatch(each -> each.number > 0 && each.number < missing.getOrigin().getInsertedAt());

@@ -96,6 +96,10 @@ public final class Operation {
   }
 
   boolean isLocal() {
+    return isLocal(kind);
+  }
+
+  static boolean isLocal(EntryKind kind) {
     return kind == EntryKind.ENTRY_KIND_EFFECT
         || kind == EntryKind.ENTRY_KIND_STEP
         || kind == EntryKind.ENTRY_KIND_VALUE;
