@@ -216,8 +216,10 @@ final class Upgrade implements Nemesis {
 
   @Override
   public boolean explains(String errorLine) {
-    // The others occur if the node was stopped before it had stored the new level.
     return errorLine.contains("not started")
+        // Ratis adds this line, without the cause, if the new level is already in a snapshot.
+        || errorLine.endsWith("has failed (STARTING -> EXCEPTION)")
+        // The next three occur if the node was stopped before it had stored the new level.
         || errorLine.contains("a command that this version does not know")
         || errorLine.contains("and this build knows " + released.featureLevel() + ":")
         || errorLine.contains("supports levels up to " + released.featureLevel() + ":")

@@ -142,6 +142,17 @@ class NodeLogsTest {
     assertThat(check("upgrade-1a072859").answer()).isEqualTo(Verdict.Answer.INVALID);
   }
 
+  @Test
+  void shouldAcceptThatAnOldReleaseRejectsASnapshotOfARaisedFeatureLevel() throws IOException {
+    String failed = AT + "ERROR [main] o.a.r.util.LifeCycle - n1-RaftServerProxy has failed ";
+    says(failed + "(STARTING -> EXCEPTION)", "java.lang.Throwable: TRACE");
+    assertThat(check("upgrade-7c72a15c").answer()).isEqualTo(Verdict.Answer.VALID);
+    assertThat(check("kill").answer()).isEqualTo(Verdict.Answer.INVALID);
+
+    says(failed + "(RUNNING -> EXCEPTION)", "java.lang.Throwable: TRACE");
+    assertThat(check("upgrade-7c72a15c").answer()).isEqualTo(Verdict.Answer.INVALID);
+  }
+
   private Verdict check(String nemesis) {
     return NodeLogs.check(nodes, Nemeses.of(nemesis));
   }
