@@ -1,6 +1,7 @@
 // Restarts or rejects a replay that takes another path than its history.
 import { type HandlerExit, RetryAfter } from "../errors.js";
 import { warn } from "../failures.js";
+import { type BranchEnds, overtaken } from "./branch-ends.js";
 import type { History } from "./history.js";
 import { recordPassed } from "./markers.js";
 import { lostRace, replaced } from "./passed-branches.js";
@@ -24,6 +25,30 @@ interface Attempt {
 export class DivergenceGuard {
   constructor(private readonly live: Attempt) {}
 
+  /** Starts the replay again if the code has joined branches that ended in another order. */
+  restoreEnds(scope: Scope, key: string): void {
+    const ends = endsFor(scope, key);
+    if (ends?.isDelayed(key)) this.#restore(ends, scope);
+  }
+
+  #restore(ends: BranchEnds, scope: Scope): void {
+    const markers = ends.takeMarkers();
+    if (!markers.length || this.#replays() >= REPLAYS_MAX) return;
+    for (const marker of markers) recordPassed(this.live.scheduler.exchange, marker, 0);
+    this.replayAgain("new code has changed the order in which branches end", scope);
+  }
+
+  checkEnds(operation: Operation): void {
+    const { scope, key } = operation;
+    const addition = endsFor(scope, key)?.began(operation, scope.queue.races);
+    if (addition) this.#reject(overtaken(addition, key), scope);
+  }
+
+  #reject(failure: Error, scope: Scope): never {
+    this.replayAgain(failure.message, scope);
+    throw this.live.fail(failure, scope);
+  }
+
   checkWinner({ scope, key }: Operation): void {
     const winner = scope.queue.passed?.lostCause(key, scope.queue.position);
     if (winner) {
@@ -34,18 +59,26 @@ export class DivergenceGuard {
   }
 
   checkCall(call: Operation): void {
-    const { passed } = this.live.root.queue;
-    if (!passed || this.live.history.entries.has(call.key)) return;
     let outer = call;
     while (outer.scope.owner) outer = outer.scope.owner;
-    const recorded =
-      !this.live.history.entries.has(outer.key) &&
-      passed.rival(outer.origin.turn, outer.origin.site);
-    if (!recorded) return;
+    const { entries } = this.live.history;
+    if (entries.has(call.key) || entries.has(outer.key)) return;
+    const { ends } = this.live.root.queue;
+    const isFollower = ends?.follows(outer);
+    if (ends && isFollower) this.#restore(ends, call.scope);
+    this.#checkPassedBranches(outer, call.scope);
+    const rival = isFollower && ends?.rival(outer);
+    if (rival) this.#reject(replaced(rival, outer.key), call.scope);
+  }
+
+  #checkPassedBranches({ key, origin }: Operation, scope: Scope): void {
+    const { passed } = this.live.root.queue;
+    const recorded = passed?.rival(origin.turn, origin.site);
+    if (!passed || !recorded) return;
     if (passed.joined) this.#recordLosers();
-    this.replayAgain(`'${recorded}' was not reached in time`, call.scope);
+    this.replayAgain(`'${recorded}' was not reached in time`, scope);
     if (passed.joined || passed.hadFinished(recorded))
-      throw this.live.fail(replaced(recorded, outer.key), call.scope);
+      throw this.live.fail(replaced(recorded, key), scope);
     passed.tolerant = true;
   }
 
@@ -54,10 +87,14 @@ export class DivergenceGuard {
       recordPassed(this.live.scheduler.exchange, key, 0);
   }
 
+  #replays(): number {
+    return replayedAgain.filter((id) => id === this.live.history.runId).length;
+  }
+
   /** Ends the attempt without charging it, and returns only if that has not helped. */
   replayAgain(problem: string, scope: Scope): void {
     this.live.check(scope);
-    const count = replayedAgain.filter((id) => id === this.live.history.runId).length;
+    const count = this.#replays();
     if (count >= REPLAYS_MAX) return;
     if (replayedAgain.push(this.live.history.runId) > REPLAYS_REMEMBERED) replayedAgain.shift();
     throw this.live.fail(
@@ -73,4 +110,9 @@ export class DivergenceGuard {
     scope.queue.overtaken = undefined;
     warn(`run ${this.live.grant.taskId} continues as if its code had changed: ${problem}`);
   }
+}
+
+function endsFor({ queue }: Scope, key: string): BranchEnds | undefined {
+  // A new version marker makes the replay start again anyway.
+  return queue.marker || key.includes("caxton-") ? undefined : queue.ends;
 }

@@ -290,6 +290,7 @@ export class Invocation {
     else if (recorded !== kind)
       problem = `was recorded as ${kindName(recorded)}, but the handler now uses it as ${kindName(kind)}. Give the newer operation another key`;
     if (problem) throw this.fail(new FinalFailure(`key '${key}' ${problem}`));
+    this.divergence.restoreEnds(scope, key);
     if (scope.queue.overtaken?.has(key)) this.divergence.arrivedLate(scope, key);
     const timers = this.scheduler.timersOf(scope);
     timers.before("begun", key);
@@ -304,6 +305,7 @@ export class Invocation {
     this.history.reached.add(key);
     scope.queue.add(operation);
     this.divergence.checkWinner(operation);
+    this.divergence.checkEnds(operation);
     if (kind === pb.EntryKind.CHILD) this.divergence.checkCall(operation);
     const outer = scope.owner?.origin;
     if (outer) operation.origin.outerTurn = outer.outerTurn || outer.turn;

@@ -2,6 +2,7 @@
 import { Latch } from "../latch.js";
 import { pb } from "../protocol/index.js";
 import { AddedWaits } from "./added-waits.js";
+import { BranchEnds } from "./branch-ends.js";
 import { now } from "../time.js";
 import { isBusy, isQueued, isQueuedFirst, nameOf, noteBegun, watch } from "./contention.js";
 import type { Entry, History } from "./history.js";
@@ -93,6 +94,7 @@ export class DeliveryQueue<T extends Ticket> {
   /** The skipped entries that can still be in time, each with the start of the wait for it. */
   #deferred?: [Entry, number][];
   passed?: PassedBranches;
+  readonly ends?: BranchEnds;
   readonly #stragglers?: Stragglers;
   #inserted?: Set<T>;
   #added?: AddedWaits<T>;
@@ -116,6 +118,7 @@ export class DeliveryQueue<T extends Ticket> {
     this.#patience = isSequential(expected.filter((each) => !each.origin.insertedAt))
       ? SEQUENTIAL_PATIENCE_MILLIS
       : PATIENCE_MILLIS;
+    if (expected.length && !prefix) this.ends = new BranchEnds(history, expected);
     this.#expected = expected.reverse();
     this.#replaying = (prefix ? expected.length : history.entries.size) > 0;
     this.reacting = !prefix;
@@ -172,6 +175,8 @@ export class DeliveryQueue<T extends Ticket> {
       if (!ticket.isLocal && (this.passed.joined || !this.races || !this.openCalls))
         this.passed.began(this.history.known(ticket.key));
     }
+    if (known?.insertedAt && this.ends?.comesFirst(this.history.known(ticket.key).outcome))
+      return this.#insert(ticket, this.#position + 1, known.insertedAt, true);
     if (known?.insertedAt) return this.#insert(ticket, known.turn, known.insertedAt);
     ticket.origin.turn = this.#position + 1;
     ticket.origin.scopeLength = this.prefix.length;
@@ -221,6 +226,7 @@ export class DeliveryQueue<T extends Ticket> {
 
   raceDecided(): void {
     this.passed?.join();
+    this.ends?.raceDecided();
     if (this.#replaying && !this.#held.length)
       this.#race = { turn: this.#position + 1, losers: this.#settled.map(([number]) => number) };
   }
@@ -303,7 +309,8 @@ export class DeliveryQueue<T extends Ticket> {
       .filter((each) => (!each.isLocal || each.origin.turn === turn) && each.number)
       .sort((a, b) => a.number! - b.number!);
     if (!first) return this.#admit(true);
-    const missing = this.#missing();
+    // No recorded operation follows an addition at a branch's end directly.
+    const missing = this.ends?.comesFirst(first.number!) ? undefined : this.#missing();
     // The inserted operation may be the loser of a race, which left no entry.
     if (this.races && first.kind !== pb.EntryKind.VALUE)
       for (const each of [this.#settled.at(-1)![1], missing])
@@ -482,9 +489,9 @@ export class DeliveryQueue<T extends Ticket> {
     return Stall.IDLE;
   }
 
-  #insert(ticket: T, turn: number, insertedAt: number): void {
+  #insert(ticket: T, turn: number, insertedAt: number, comesFirst = ticket.isLocal): void {
     ticket.origin = { ...ticket.origin, turn, insertedAt };
-    if (ticket.isLocal) (this.#inserted ??= new Set()).add(ticket);
+    if (comesFirst) (this.#inserted ??= new Set()).add(ticket);
     else (this.#added ??= new AddedWaits()).add(ticket);
   }
 
@@ -498,6 +505,7 @@ export class DeliveryQueue<T extends Ticket> {
     if (!this.#held.length && !this.#inserted?.size) this.passed?.advanced();
     this.#stragglers?.restart();
     this.#added?.delivered(ticket, inOrder);
+    this.ends?.delivered(ticket, this.#position);
     this.remove(ticket);
     this.reacting = true;
     if (!this.open.size) this.#since = now();

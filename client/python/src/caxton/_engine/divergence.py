@@ -3,8 +3,10 @@
 import math
 import random
 import re
+import threading
 from collections import deque
 
+from caxton._engine.branch_ends import BranchEnds, overtaken
 from caxton._engine.markers import record_passed, record_unordered
 from caxton._engine.passed_branches import lost_race, replaced
 from caxton._engine.scheduler import Scheduler
@@ -43,11 +45,8 @@ class DivergenceGuard:
     def check_owner(self, key: str) -> None:
         if not (call := owning_call(self._history)):
             return
-        outer = call
-        while outer.scope.owner:
-            outer = outer.scope.owner
         if not self._history.entries[key].origin.inserted_at:
-            self._root.queue.reinstate(outer)
+            self._root.queue.reinstate(_outermost(call))
         if owner := other_owner(self._history, key, call):
             self._reject(
                 FinalFailure(
@@ -60,6 +59,10 @@ class DivergenceGuard:
         is_new = operation.kind in ACTING_KINDS and operation.key not in self._history.entries
         if is_new and self._root.queue.passed:
             self._check_passed_branches(operation)
+        if is_new and (ends := self._root.queue.ends):
+            with self._scheduler.lock:
+                if recorded := ends.rival(outer := _outermost(operation)):
+                    self._reject(replaced(recorded, outer.key), operation.scope)
         if not is_new or operation.scope is not self._root:
             return
         if has_branches.get() and self._is_side_thread():
@@ -129,9 +132,27 @@ class DivergenceGuard:
             FinalFailure(f"a timeout expired in a replay before the recorded '{key}'. {_ADVICE}")
         )
 
-    def _reject(self, failure: FinalFailure) -> None:
-        self.replay_again(self._root, str(failure))
-        raise self._scheduler.exit(failure, self._root)
+    def _reject(self, failure: FinalFailure, scope: Scope | None = None) -> None:
+        self.replay_again(scope or self._root, str(failure))
+        raise self._scheduler.exit(failure, scope or self._root)
+
+    def restore_ends(self, key: str) -> None:
+        """Starts the replay again if the code has joined branches that ended in another order."""
+        root = self._root
+        ends = self._ends_for(key)
+        if ends and (markers := ends.take_markers(root.branch())) and self._may_replay_again():
+            for marker in markers:
+                record_passed(self._scheduler.exchange, marker, 0)
+            self.replay_again(root, "new code has changed the order in which branches end")
+
+    def check_ends(self, operation: Operation) -> None:
+        operation.branch, operation.thread = self._root.branch(), threading.get_ident()
+        if (ends := self._ends_for(operation.key)) and (addition := ends.began(operation)):
+            self._reject(overtaken(addition, operation.key))
+
+    def _ends_for(self, key: str) -> BranchEnds | None:
+        # A new version marker makes the replay start again anyway.
+        return None if self._root.queue.marker or "caxton-" in key else self._root.queue.ends
 
     def check_winner(self, key: str) -> None:
         root, queue = self._root, self._root.queue
@@ -146,9 +167,7 @@ class DivergenceGuard:
             record_passed(self._scheduler.exchange, key, 0)
 
     def _check_passed_branches(self, call: Operation) -> None:
-        outer, passed = call, self._root.queue.passed
-        while outer.scope.owner:
-            outer = outer.scope.owner
+        outer, passed = _outermost(call), self._root.queue.passed
         with self._scheduler.lock:
             threads = self._root.activity.has_threads() and (
                 passed.lost_permit or not passed.joined
@@ -180,9 +199,13 @@ class DivergenceGuard:
                     self._scheduler.exchange.queue(report)
                 raise self._scheduler.exit(FinalFailure(problem), self._root)
 
+    def _may_replay_again(self) -> bool:
+        return _replayed_again.count(self._history.run_id) < _REPLAYS_MAX
+
     def replay_again(self, scope: Scope, problem: str) -> None:
         """Ends the attempt without charging it, and returns only if that has not helped."""
-        if (count := _replayed_again.count(self._history.run_id)) < _REPLAYS_MAX:
+        if self._may_replay_again():
+            count = _replayed_again.count(self._history.run_id)
             if not self._scheduler.ended.done:
                 _replayed_again.append(self._history.run_id)
             raise self._scheduler.exit(
@@ -200,3 +223,9 @@ class DivergenceGuard:
         scope.queue.overtaken.clear()
         self._reordered = True
         log.warning("run %s continues in another order: %s", self._task_id, problem)
+
+
+def _outermost(operation: Operation) -> Operation:
+    while operation.scope.owner:
+        operation = operation.scope.owner
+    return operation

@@ -430,6 +430,8 @@ class Invocation:
             raise HandlerExit("the handler or step that started this operation has returned")
         self.check(scope)
         with self.lock:
+            if scope.queue.ends:
+                self.divergence.restore_ends(key)
             if key in scope.queue.overtaken:
                 self.divergence.arrived_late(scope, key)
             if self.divergence.extended and not (scope.owner or scope.branch() or "caxton-" in key):
@@ -459,6 +461,8 @@ class Invocation:
                 operation.origin.after_threads = True
             if scope.queue.passed and not scope.owner and "caxton-" not in key:
                 self.divergence.check_winner(key)
+            if scope.queue.ends:
+                self.divergence.check_ends(operation)
             return operation
 
     def check_choice(self, operation: Operation) -> None:

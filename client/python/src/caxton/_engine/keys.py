@@ -46,3 +46,15 @@ def paths(key: str) -> Iterator[str]:
 
 def kind_name(kind: int) -> str:
     return enum_name(pb.EntryKind, kind).removeprefix("ENTRY_KIND_").lower()
+
+
+def outer_words(key: str) -> set[str]:
+    """One names the action in pay-ann, pay7 or ann/pay. Bare names are alike."""
+    words = [""] if key.isalpha() else re.findall("[A-Za-z]+", key) or [""]
+    return {words[0], words[-1]}
+
+
+def are_alternatives(one: str, other: str) -> bool:
+    """Whether the keys name one action, and not different items of a batch."""
+    has_same_item = re.findall(r"\d+", one) == re.findall(r"\d+", other)
+    return has_same_item and not outer_words(one).isdisjoint(outer_words(other))

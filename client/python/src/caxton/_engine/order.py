@@ -10,6 +10,7 @@ from typing import Generic, TypeVar
 
 from caxton._engine import contention, lowered_limits
 from caxton._engine.added_waits import AddedWaits
+from caxton._engine.branch_ends import BranchEnds
 from caxton._engine.gridlock import gridlock
 from caxton._engine.history import History
 from caxton._engine.passed_branches import PassedBranches
@@ -52,6 +53,8 @@ class Ticket:
     pause_millis: int | None = None
     # For how long added waits had held up its turn when it began.
     held_millis = 0.0
+    # The `Scope.branch` and the thread that began it, if a replay follows the ends of branches.
+    branch = thread = 0
     kind: int
 
     def __init__(self, key: str) -> None:
@@ -113,6 +116,7 @@ class DeliveryQueue(Generic[T]):
         # A heap of the skipped entries that can still be in time: outcome, key, start of the wait.
         self._deferred: list[tuple[int, str, float]] = []
         self._begun: set[str] = set()
+        self.ends = BranchEnds(history, self._expected) if self._expected and not prefix else None
         repaired = history.repaired.get(prefix)
         self.stragglers = Stragglers(repaired, self._begun) if repaired else None
         self._causes = {e.origin.turn - 1 for e in self._expected if not e.origin.lag_millis}
@@ -148,6 +152,8 @@ class DeliveryQueue(Generic[T]):
         is_wait = ticket.kind > pb.ENTRY_KIND_VALUE
         if known and known.origin.inserted_at:
             ticket.origin = known.origin
+            if self.ends and self.ends.comes_first(known.outcome):
+                ticket.origin.turn, is_wait = self.position + 1, False
             (self._added if is_wait else self._inserted).add(ticket)
             return
         if known and self.passed and self.reacting and not 0 < known.outcome < self.position:
@@ -328,6 +334,8 @@ class DeliveryQueue(Generic[T]):
             self.passed.inserted(first.origin)
             if (head := self._heap[0][2]) not in self._inserted and head not in self._added:
                 self.passed.bypass(head.key, head.origin.turn)
+            if self.ends and self.ends.comes_first(first.number or 0):
+                missing = None  # No recorded operation follows it directly.
             if missing and outside_wait():
                 self.passed.bypass(missing.key, missing.origin.turn)
             elif missing and _may_race(missing) and len(self._inserted) + len(self._added) > 1:
@@ -541,6 +549,8 @@ class DeliveryQueue(Generic[T]):
         if is_last and ticket.is_awaited():
             self.passed.end_suspicion()
         self._added.delivered(ticket, in_order)
+        if self.ends:
+            self.ends.delivered(ticket, self.position)
         self.remove(ticket)
         self.reacting = True
         if not self.open:

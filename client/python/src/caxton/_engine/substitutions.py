@@ -4,6 +4,7 @@ import re
 from itertools import pairwise
 
 from caxton._engine.history import History
+from caxton._engine.keys import are_alternatives, outer_words
 from caxton._engine.scope import Operation
 from caxton._log import log
 from caxton._protocol import Message, pb
@@ -41,7 +42,7 @@ class SubstitutionGuard:
     def began(self, effect: Operation) -> None:
         """Notes an effect or child of a thread that the handler has started."""
         if recorded := self._history.entries.get(effect.key):
-            words = dict.fromkeys(_outer_words(effect.key), effect.key)
+            words = dict.fromkeys(outer_words(effect.key), effect.key)
             self._begun |= words
             if recorded.origin.inserted_at:
                 self._inserted |= words
@@ -51,8 +52,8 @@ class SubstitutionGuard:
     def before(self, effect: Operation) -> str:
         """Returns the problem if an earlier pass finished its threads without this new effect."""
         unreached = self._update()
-        reached, join, words = self._history.reached, self._last_join, _outer_words(effect.key)
-        for recorded in (each for each in unreached if words & _outer_words(each.key)):
+        reached, join, words = self._history.reached, self._last_join, outer_words(effect.key)
+        for recorded in (each for each in unreached if words & outer_words(each.key)):
             if join and join.key not in reached and 0 < recorded.outcome < join.origin.turn:
                 return f"{_describe(recorded.key, effect.key)}. {_ADVICE}"
             if not self._inserted:
@@ -63,9 +64,7 @@ class SubstitutionGuard:
     def twin(self, effect: Operation) -> str:
         """Returns a missing call from the same line of code, unless it is another item's."""
         keys = (each.key for each in self._update() if each.origin.site == effect.origin.site)
-        number = re.findall(r"\d+", effect.key)
-        keys = (key for key in keys if re.findall(r"\d+", key) == number)
-        return next((key for key in keys if _outer_words(key) & _outer_words(effect.key)), "")
+        return next((key for key in keys if are_alternatives(key, effect.key)), "")
 
     def after_threads(self, turn: float) -> list[Message]:
         """Returns a failed entry for each recorded call that the finished threads have left out.
@@ -91,7 +90,7 @@ class SubstitutionGuard:
 
     def _omission(self, recorded: Message) -> str:
         rivals = self._begun if recorded.origin.inserted_at else {}
-        for word in sorted(_outer_words(recorded.key)):
+        for word in sorted(outer_words(recorded.key)):
             if rival := self._inserted.get(word) or rivals.get(word):
                 return f"{_describe(recorded.key, rival)}, so both calls were made"
         early = self._early.get(_action(recorded.key))
@@ -108,12 +107,6 @@ def _action(key: str) -> str:
     name = re.sub(r"(/\d+)+$", "", key).rpartition("/")[2]
     numbered = re.sub(r"([-_.:][a-zA-Z]*)?\d.*", "", name)
     return numbered if numbered != name else re.sub("[-_.:][a-zA-Z]*$", "", name)
-
-
-def _outer_words(key: str) -> set[str]:
-    """One names the action in pay-ann, pay7 or ann/pay. Bare names are alike."""
-    words = [""] if key.isalpha() else re.findall("[A-Za-z]+", key) or [""]
-    return {words[0], words[-1]}
 
 
 def _describe(recorded: str, new: str) -> str:

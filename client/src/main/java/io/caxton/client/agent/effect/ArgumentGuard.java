@@ -68,7 +68,7 @@ final class ArgumentGuard {
               .asInt();
       if (!differs(operation, digest) && live.history.find(operation.key).isEmpty()) {
         check(operation);
-        live.root.queue().expected.passed.check(operation);
+        live.root.queue().checkCall(operation);
         live.substitutions.before(operation);
       }
     }

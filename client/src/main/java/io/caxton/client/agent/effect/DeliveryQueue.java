@@ -52,6 +52,7 @@ final class DeliveryQueue {
   private final Activity activity;
   final Pace pace;
   final ExpectedOperations expected;
+  final BranchEnds ends;
   private final ExpiredWaits expiredWaits;
   private final Set<Operation> open = new HashSet<>();
   private final Set<Operation> inserted = new HashSet<>();
@@ -76,6 +77,7 @@ final class DeliveryQueue {
     sinceMillis = scope.isRoot() ? scope.live.timedJoins.begunMillis : Threads.millis();
     activity = scope.activity;
     pace = new Pace(scope, scope.live.replays());
+    ends = new BranchEnds(scope);
     expiredWaits = new ExpiredWaits(scope);
     expected = new ExpectedOperations(scope, open, held);
     replaying = prefix.isEmpty() ? !history.entries.isEmpty() : expected.missing() != null;
@@ -99,7 +101,10 @@ final class DeliveryQueue {
     }
     if (known != null && known.getOrigin().getInsertedAt() > 0) {
       operation.origin = known.getOrigin();
-      if (operation.isLocal()) {
+      if (ends.comesFirst(known.getOutcome())) {
+        operation.origin = operation.origin.toBuilder().setTurn(position + 1).build();
+        inserted.add(operation);
+      } else if (operation.isLocal()) {
         inserted.add(operation);
       } else {
         addedWaits.add(operation);
@@ -343,6 +348,12 @@ final class DeliveryQueue {
         && expected.isBehind(missing);
   }
 
+  /** Ends the attempt if this new effect or child may replace a recorded one. */
+  void checkCall(Operation call) {
+    expected.passed.check(call);
+    ends.check(call);
+  }
+
   /** Rejects a new effect that another order of outcomes has chosen instead of a recorded one. */
   void beforeInsertedEffect(Operation effect) {
     // A timeout has expired while a call that new code added was running.
@@ -416,11 +427,13 @@ final class DeliveryQueue {
     } else if (operation.origin.getSite() != 0 && operation.kind != EntryKind.ENTRY_KIND_VALUE) {
       expected.passed.inserted(operation);
       // The inserted operation may be the loser of a race, which left no entry.
-      Stream.of(history.entries.get(heap.element().operation.key), expected.missing())
+      RecordedEffect missing = ends.comesFirst(operation.number) ? null : expected.missing();
+      Stream.of(history.entries.get(heap.element().operation.key), missing)
           .filter(each -> each != null && each.getOrigin().getInsertedAt() == 0)
           .forEach(expected.passed::bypass);
     }
     addedWaits.delivered(operation, inOrder);
+    ends.delivered(operation, position);
     remove(operation);
     reacting = true;
     if (open.isEmpty()) {

@@ -261,7 +261,7 @@ final class Effect {
     live.arguments.check(operation);
     synchronized (live.lock) {
       if (live.history.find(operation.key).isEmpty()) {
-        live.root.queue().expected.passed.check(operation);
+        live.root.queue().checkCall(operation);
         if (operation.origin.getInsertedAt() > 0) {
           operation.scope.queue().beforeInsertedEffect(operation);
         }

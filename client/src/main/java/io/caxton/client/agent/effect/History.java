@@ -270,4 +270,10 @@ final class History {
                     .map(ended -> entry.getBegunPosition() <= ended.getEndedPosition())
                     .orElse(true));
   }
+
+  /** Whether the entry is an effect or child, or contains one. */
+  boolean hasActed(RecordedEffect entry) {
+    return SubstitutionGuard.acts(entry)
+        || begunIn(entry.getKey() + '/').stream().anyMatch(this::hasActed);
+  }
 }

@@ -328,6 +328,11 @@ final class Invocation {
                     .formatted(key, Keys.name(recorded), Keys.name(kind))),
             scope);
       }
+      // A new version marker makes the replay start again anyway.
+      boolean followsEnds = scope.queue().marker.isEmpty() && isReplayed(scope);
+      if (followsEnds) {
+        scope.queue().ends.restoreOrder(operation);
+      }
       ThreadOwners owners = new ThreadOwners(this);
       if (scope.queue().expected.isLate(key, scope.queue().position)) {
         owners.asRecorded(operation, () -> replayAgain(scope, key));
@@ -351,6 +356,9 @@ final class Invocation {
       owners.began(operation);
       substitutions.began(operation);
       scope.queue().expected.passed.began(operation);
+      if (followsEnds) {
+        scope.queue().ends.began(operation);
+      }
     }
     Contention.note(operation);
     if (scope.isRoot() && isReplayed(scope)) {

@@ -67,6 +67,8 @@ public final class Operation {
   /** The undecided races in which it takes part. */
   int contests;
 
+  final Thread starter = Thread.currentThread();
+
   /** The thread that waits for it inside the call that began it, if there is one. */
   Thread caller;
 

@@ -197,11 +197,6 @@ final class PassedBranches {
             + ADVICE);
   }
 
-  private boolean hasActed(RecordedEffect entry) {
-    return SubstitutionGuard.acts(entry)
-        || history.begunIn(entry.getKey() + '/').stream().anyMatch(this::hasActed);
-  }
-
   private Optional<RecordedEffect> rival(Origin call) {
     int first = Collections.min(turns.values());
     if (first > call.getTurn()
@@ -210,7 +205,7 @@ final class PassedBranches {
     }
     Optional<RecordedEffect> rival =
         history.begunIn("").stream()
-            .filter(this::hasActed)
+            .filter(history::hasActed)
             .filter(
                 each ->
                     each.getOrigin().getSite() == 0

@@ -184,8 +184,7 @@ final class SubstitutionGuard {
     update();
     for (RecordedEffect recorded : unreached) {
       if (recorded.getOrigin().getSite() == effect.origin.getSite()
-          && digits(recorded.getKey()).equals(digits(effect.key))
-          && !Collections.disjoint(outerWords(effect.key), outerWords(recorded.getKey()))) {
+          && areAlternatives(recorded.getKey(), effect.key)) {
         live.root
             .queue()
             .expected
@@ -226,6 +225,12 @@ final class SubstitutionGuard {
       reports.forEach(this::report);
     }
     live.scheduler.fail(again.orElseGet(() -> new FinalFailure(problem)));
+  }
+
+  /** Whether the keys name one action, and not different items of a batch. */
+  static boolean areAlternatives(String one, String other) {
+    return digits(one).equals(digits(other))
+        && !Collections.disjoint(outerWords(one), outerWords(other));
   }
 
   /** These tell the items of a batch apart. */

@@ -1,0 +1,145 @@
+"""Notices that an operation at the end of a branch has let another branch finish first.
+
+Nothing recorded follows such an addition in its branch, so a replay cannot know that the other
+branches should wait for it. That shows only when the code joins the branches.
+"""
+
+import itertools
+from collections import Counter
+from collections.abc import Iterable
+from typing import TYPE_CHECKING
+
+from caxton._engine.history import History
+from caxton._engine.keys import are_alternatives
+from caxton._protocol import Message, pb
+from caxton.errors import FinalFailure
+
+if TYPE_CHECKING:
+    from caxton._engine.order import Ticket
+
+# Followed by the outcome number of an addition that comes first in the turn in which it begins.
+_FIRST = "caxton-first-"
+_CALLS = pb.ENTRY_KIND_EFFECT, pb.ENTRY_KIND_CHILD
+
+
+def overtaken(addition: str, key: str) -> FinalFailure:
+    return FinalFailure(
+        f"a replay reached '{key}' with another branch in place of the recorded one, which was "
+        f"waiting for the new '{addition}'. Put that change behind run.version, and resume the run"
+    )
+
+
+class BranchEnds:
+    def __init__(self, history: History, expected: Iterable[Message]) -> None:
+        self._history = history
+        self._old = [each for each in expected if not each.origin.inserted_at]
+        # How many entries of each turn the code has yet to begin.
+        self._missing = Counter(each.origin.turn for each in self._old)
+        self._last_turn = max(self._missing, default=0)
+        # The turn that an addition would now prolong, or 0 if the code has kept to its history.
+        self._turn = 0
+        # The open additions with their turns, before and after another outcome has passed them.
+        self._open: dict[Ticket, int] = {}
+        self._overtaken: dict[Ticket, int] = {}
+        # Those among the latter in whose turn an entry was missing, and the waits among the rest.
+        self._due: dict[Ticket, int] = {}
+        self._waits: dict[Ticket, int] = {}
+        # The outcome numbers of the overtaken additions that have ended.
+        self._late: list[int] = []
+        # The branch and the thread that have observed the last outcome, and whether it was late.
+        self._observer, self._thread, self._is_late = 0, 0, False
+        # The branches that have gone on in another order, and the turn in which that began.
+        self._joiners: set[int] = set()
+        self._changed_turn = 0
+
+    def comes_first(self, outcome: int) -> bool:
+        return f"{_FIRST}{outcome}" in self._history.entries
+
+    def delivered(self, ticket: Ticket, position: int) -> None:
+        assert ticket.number is not None
+        late = self._overtaken.pop(ticket, 0)
+        self._due.pop(ticket, None)
+        self._waits.pop(ticket, None)
+        # Otherwise an earlier pass has observed it in this order, and has acted on that.
+        self._is_late = bool(late) and ticket.origin.inserted_at >= self._last_turn
+        if self._is_late:
+            self._late.append(ticket.number)
+        turn = late or self._open.pop(ticket, 0)
+        if turn != self._turn:
+            for each in self._open:
+                self._overtake(each)
+            self._open.clear()
+        is_old = ticket.number == position and not ticket.origin.inserted_at
+        self._turn = turn or (position + 1 if is_old and position < self._last_turn else 0)
+        self._observer, self._thread = ticket.branch, ticket.thread
+
+    def take_markers(self, branch: int) -> list[str]:
+        """Returns the markers that restore the order, if this branch has joined late additions."""
+        if not self._is_late or not self._joins(branch) or self._skipped():
+            return []
+        self._note_change(branch, self._turn)
+        late, self._late = self._late, []
+        return [f"{_FIRST}{number}" for number in late]
+
+    def began(self, ticket: Ticket) -> str:
+        """Returns the addition without which the code has reached a recorded operation."""
+        entry, branch = self._history.entries.get(ticket.key), ticket.branch
+        old_turn = entry.origin.turn if entry and not entry.origin.inserted_at else 0
+        if self._joins(branch):
+            if addition := self._skipped(counts_waits=not old_turn):
+                self._note_change(branch, turn := self._overtaken[addition])
+                if old_turn == turn and branch != addition.branch:
+                    return addition.key
+            elif old_turn and not branch:
+                self._clear()
+        if old_turn:
+            self._missing[old_turn] -= 1
+            self._turn = 0
+            self._open.clear()
+        # Another thread may only have started late.
+        elif branch and self._turn and ticket.thread == self._thread:
+            if self._is_late:
+                self._overtake(ticket)
+            else:
+                self._open[ticket] = self._turn
+        return ""
+
+    def rival(self, call: Ticket) -> str:
+        """Returns the recorded call that this new one may replace."""
+        history = self._history
+        if call.branch not in self._joiners or call.key in history.entries:
+            return ""
+        self._old = [each for each in self._old if each.key not in history.reached]
+        for each in self._old:
+            has_acted = each.kind in _CALLS or history.has_acted_in(each.key)
+            # A branch's call may only be waiting for the addition.
+            is_like = are_alternatives(each.key, call.key) if call.branch else not each.origin.site
+            if has_acted and is_like and each.origin.turn >= self._changed_turn:
+                return str(each.key)
+        return ""
+
+    def _joins(self, branch: int) -> bool:
+        return self._observer not in (0, branch) or self._observer in self._joiners
+
+    def _overtake(self, addition: Ticket) -> None:
+        self._overtaken[addition] = self._turn
+        # A step without an entry may be an old loser, but a wait would have left an entry.
+        if self._missing[self._turn]:
+            self._due[addition] = self._turn
+        elif addition.kind > pb.ENTRY_KIND_VALUE and addition.origin.inserted_at:
+            self._waits[addition] = self._turn
+
+    def _skipped(self, counts_waits: bool = False) -> Ticket | None:
+        """Returns an operation that is certainly new, and for which the code has not waited."""
+        due = (each for each, turn in self._due.items() if self._missing[turn])
+        additions = itertools.chain(due, self._waits if counts_waits else ())
+        return next((each for each in additions if self._overtaken[each] != self._turn), None)
+
+    def _note_change(self, branch: int, turn: int) -> None:
+        self._joiners.add(branch)
+        self._changed_turn = min(turn, self._changed_turn or turn)
+
+    def _clear(self) -> None:
+        for each in self._overtaken, self._due, self._waits, self._late, self._joiners:
+            each.clear()
+        self._changed_turn = 0

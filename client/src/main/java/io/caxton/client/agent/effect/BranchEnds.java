@@ -1,0 +1,231 @@
+package io.caxton.client.agent.effect;
+
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import io.caxton.client.agent.FinalFailure;
+import io.caxton.v1.RecordedEffect;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Notices that an operation at the end of a thread has let another thread finish first. Nothing
+ * recorded follows such an addition in its thread, so a replay cannot know that the other threads
+ * should wait for it. That shows only when the code joins the threads.
+ */
+final class BranchEnds {
+  /**
+   * Followed by the outcome number of an addition that comes first in the turn in which it begins.
+   */
+  private static final String FIRST = "caxton-first-";
+
+  private final Invocation live;
+  private final History history;
+  private final List<RecordedEffect> old = new ArrayList<>();
+
+  /** The turns of the entries that the code has yet to begin. */
+  private final Multiset<Integer> missing = HashMultiset.create();
+
+  private final int lastTurn;
+
+  /** The turn that an addition would now prolong, or 0 if the code has kept to its history. */
+  private int turn;
+
+  /** The open additions, before and after another outcome has passed them. */
+  private final Set<Operation> open = new LinkedHashSet<>();
+
+  private final Map<Operation, Integer> overtaken = new HashMap<>();
+
+  /** The overtaken additions in whose turn an entry was missing. */
+  private final Set<Operation> due = new LinkedHashSet<>();
+
+  /** The waits among the other overtaken additions. */
+  private final Set<Operation> waits = new LinkedHashSet<>();
+
+  /** The outcome numbers of the overtaken additions that have ended. */
+  private final List<Integer> late = new ArrayList<>();
+
+  /** The thread that has observed the last outcome. */
+  private Thread observer;
+
+  private boolean isLate;
+
+  /** The threads that have gone on in another order. */
+  private final Set<Thread> joiners = new HashSet<>();
+
+  private final Set<Integer> sites = new HashSet<>();
+  private int changedTurn = Integer.MAX_VALUE;
+
+  BranchEnds(Scope scope) {
+    live = scope.live;
+    history = live.history;
+    if (scope.isRoot()) {
+      history.begunIn("").stream().filter(BranchEnds::isOld).forEach(old::add);
+    }
+    old.forEach(each -> missing.add(each.getOrigin().getTurn()));
+    lastTurn = old.isEmpty() ? 0 : old.getLast().getOrigin().getTurn();
+  }
+
+  private static boolean isOld(RecordedEffect entry) {
+    return entry.getOrigin().getTurn() > 0 && entry.getOrigin().getInsertedAt() == 0;
+  }
+
+  boolean comesFirst(int outcome) {
+    return lastTurn > 0 && history.entries.containsKey(FIRST + outcome);
+  }
+
+  void delivered(Operation operation, int position) {
+    if (lastTurn == 0) {
+      return;
+    }
+    Integer lateTurn = overtaken.remove(operation);
+    due.remove(operation);
+    waits.remove(operation);
+    int insertedAt = operation.origin.getInsertedAt();
+    // Otherwise an earlier pass has observed it in this order, and has acted on that.
+    isLate = lateTurn != null && insertedAt >= lastTurn;
+    if (isLate) {
+      late.add(operation.number);
+    }
+    int prolonged = lateTurn != null ? lateTurn : open.remove(operation) ? turn : 0;
+    if (prolonged != turn) {
+      open.forEach(this::overtake);
+      open.clear();
+    }
+    boolean isOld = operation.number == position && insertedAt == 0;
+    turn = prolonged == 0 && isOld && position < lastTurn ? position + 1 : prolonged;
+    observer = operation.starter;
+  }
+
+  /** Starts the replay again if the calling thread has joined others in another order. */
+  void restoreOrder(Operation operation) {
+    if (!isLate || late.isEmpty() || !joins(operation) || skipped(false).isPresent()) {
+      return;
+    }
+    noteChange(turn);
+    List<Integer> numbers = List.copyOf(late);
+    late.clear();
+    Optional<RuntimeException> again =
+        live.nextReplay("new code has changed the order in which threads end", FIRST);
+    if (again.isPresent()) {
+      numbers.forEach(number -> new VersionMarkers(live).record(FIRST + number, 0));
+      throw live.fail(again.get(), operation.scope);
+    }
+  }
+
+  /** Ends the attempt if the code has reached a recorded operation without an addition. */
+  void began(Operation operation) {
+    if (lastTurn == 0) {
+      return;
+    }
+    restoreOrder(operation);
+    Optional<Integer> recordedTurn =
+        history.find(operation.key).filter(BranchEnds::isOld).map(e -> e.getOrigin().getTurn());
+    boolean isOwn = operation.starter.equals(live.root.main);
+    if (joins(operation)) {
+      Optional<Operation> addition = skipped(recordedTurn.isEmpty());
+      Optional<Integer> skippedTurn = addition.map(overtaken::get);
+      skippedTurn.ifPresent(this::noteChange);
+      if (addition.isPresent() && skippedTurn.equals(recordedTurn)) {
+        reject(operation, overtaken(addition.get(), operation));
+      } else if (isOwn && addition.isEmpty() && recordedTurn.isPresent()) {
+        clear();
+      }
+    }
+    sites.add(operation.origin.getSite());
+    if (recordedTurn.isPresent()) {
+      missing.remove(recordedTurn.get());
+      turn = 0;
+      open.clear();
+    } else if (turn > 0 && !isOwn && operation.starter.equals(observer)) {
+      if (isLate) {
+        overtake(operation);
+      } else {
+        open.add(operation);
+      }
+    }
+  }
+
+  /** Ends the attempt if this new effect or child may replace a recorded one. */
+  void check(Operation call) {
+    if (joiners.isEmpty()) {
+      return;
+    }
+    Operation outer = live.root.outermost(call);
+    if (!joiners.contains(outer.starter) || history.find(outer.key).isPresent()) {
+      return;
+    }
+    old.removeIf(each -> history.reached.contains(each.getKey()));
+    for (RecordedEffect each : old) {
+      // A thread's call may only be waiting for the addition.
+      boolean isLike =
+          outer.starter.equals(live.root.main)
+              ? each.getOrigin().getSite() == 0
+              : SubstitutionGuard.areAlternatives(each.getKey(), outer.key);
+      if (isLike && each.getOrigin().getTurn() >= changedTurn && history.hasActed(each)) {
+        reject(call, PassedBranches.replaced(each, outer));
+      }
+    }
+  }
+
+  private void reject(Operation operation, FinalFailure failure) {
+    live.replayIfAllowed(operation.scope, failure.getMessage());
+    throw live.fail(failure, operation.scope);
+  }
+
+  private static FinalFailure overtaken(Operation addition, Operation reached) {
+    return new FinalFailure(
+        ("a replay reached '%s' with another thread in place of the recorded one, which was waiting"
+                + " for the new '%s'. Put that change behind run.version, and resume the run")
+            .formatted(reached.key, addition.key));
+  }
+
+  /** A pool's next job also follows another thread, but it has a known site. */
+  private boolean joins(Operation operation) {
+    Thread thread = operation.starter;
+    if (observer == null || observer.equals(thread) || observer.equals(live.root.main)) {
+      return joiners.contains(observer);
+    }
+    int site = operation.origin.getSite();
+    return thread.equals(live.root.main)
+        || live.substitutions.parents.contains(thread)
+        || (site != 0 && !sites.contains(site));
+  }
+
+  private void overtake(Operation addition) {
+    overtaken.put(addition, turn);
+    // A step without an entry may be an old loser, but a wait would have left an entry.
+    if (missing.contains(turn)) {
+      due.add(addition);
+    } else if (!addition.isLocal() && addition.origin.getInsertedAt() > 0) {
+      waits.add(addition);
+    }
+  }
+
+  /** Returns an operation that is certainly new, and for which the code has not waited. */
+  private Optional<Operation> skipped(boolean countsWaits) {
+    return Stream.concat(
+            due.stream().filter(each -> missing.contains(overtaken.get(each))),
+            countsWaits ? waits.stream() : Stream.empty())
+        .filter(each -> overtaken.get(each) != turn)
+        .findFirst();
+  }
+
+  private void noteChange(int since) {
+    joiners.add(Thread.currentThread());
+    changedTurn = Math.min(changedTurn, since);
+  }
+
+  private void clear() {
+    overtaken.clear();
+    Stream.of(due, waits, late, joiners).forEach(Collection::clear);
+    changedTurn = Integer.MAX_VALUE;
+  }
+}

@@ -1,0 +1,86 @@
+// An operation that new code adds at the end of a branch must not lead to another winner.
+import assert from "node:assert/strict";
+import { setTimeout } from "node:timers/promises";
+import { RetryAfter, type Run } from "caxton-sdk";
+import { cases, gate, type serving } from "./serving.js";
+
+type Submit = Awaited<ReturnType<typeof serving>>["submit"];
+
+const ADDITIONS = ["step", "effect", "sleep", "date", "all"];
+const PAYMENTS = ["named", "unrelated", "one key", "after a step", "nested"];
+
+async function add(run: Run, addition: string, key: string) {
+  if (addition === "step") return run.step(key, () => setTimeout(100));
+  if (addition === "effect") return run.effect(key, () => 1);
+  if (addition === "sleep") return run.sleep(key, "100ms");
+  // The length of this sleep depends on the clock, so other outcomes pass it.
+  if (addition === "date") return run.sleepUntil(key, new Date(Date.now() + 100));
+  return run.all(key, [await run.startStep(`${key}-member`, () => setTimeout(100))]);
+}
+
+async function race(submit: Submit, addition: string, payment: string, isAwaited: boolean) {
+  const paid: string[] = [];
+  const handle = await submit(async (run) => {
+    const [isNew, over] = [paid.length > 0, gate()];
+    const quote = async (name: string) => {
+      await run.step(`price-${name}`, () => (name === "bob" && !isNew ? over.opened : undefined));
+      if (isNew && name === "ann") await add(run, addition, "added");
+      return name;
+    };
+    const quotes = [quote("ann"), quote("bob")];
+    const winner = await Promise.race(quotes);
+    if (isAwaited) {
+      over.open();
+      await Promise.all(quotes);
+    }
+    const pay = (key: string) => run.effect(key, () => paid.push(winner));
+    if (payment === "after a step") await run.step("log", () => 1);
+    if (payment === "nested") await run.step(`buy-${winner}`, () => pay("pay"));
+    else if (payment === "unrelated") await pay(winner === "ann" ? "ship" : "refund");
+    else await pay(payment === "one key" ? "pay" : `pay-${winner}`);
+    over.open();
+    await Promise.all(quotes);
+    if (run.attempt < 3) throw new RetryAfter(0);
+    return winner;
+  });
+  const result = await handle.result({ timeout: "170s" }).catch(String);
+  const program = `${addition} before a payment with ${payment}`;
+  assert.deepEqual(paid, ["ann"], program);
+  const mayFail = addition === "date" && !isAwaited;
+  assert.match(String(result), mayFail ? /^ann$|in place of the recorded/ : /^ann$/, program);
+}
+
+/** Each item has a deadline, so the SDK sees races. */
+async function batch(submit: Submit, addition: string, changed: number) {
+  const acted: string[] = [];
+  const handle = await submit(async (run) => {
+    const isNew = run.attempt > 1;
+    const item = async (n: number) => {
+      const price = run.step(`price-${n}`, () => setTimeout(100 * n));
+      await Promise.race([price, run.sleep(`deadline-${n}`, "1h")]);
+      if (isNew && n < changed) await add(run, addition, `added-${n}`);
+    };
+    await Promise.all([0, 1, 2].map(item));
+    for (const key of ["notify", "pay", "ship"].slice(isNew ? 0 : 1))
+      await run.effect(key, () => acted.push(key));
+    if (run.attempt < 3) throw new RetryAfter(0);
+  });
+  await handle.result({ timeout: "170s" });
+  assert.deepEqual(acted, ["pay", "ship", "notify"]);
+}
+
+cases(0, {
+  async "a sleep at the end of the winner keeps the payee"({ submit }) {
+    await race(submit, "sleep", "named", true);
+  },
+
+  async "long: an addition at the end keeps the winner or fails the run"({ submit }) {
+    const both = (addition: string, payment: string) =>
+      [true, false].map((isAwaited) => race(submit, addition, payment, isAwaited));
+    await Promise.all(ADDITIONS.flatMap((each) => PAYMENTS.flatMap((pay) => both(each, pay))));
+  },
+
+  async "long: a batch can gain an end and an effect"({ submit }) {
+    await Promise.all(ADDITIONS.flatMap((each) => [1, 2].map((n) => batch(submit, each, n))));
+  },
+});
