@@ -229,8 +229,65 @@ async def test_a_batch_of_threads_can_gain_an_end_and_an_effect(app):
     assert acted == ["pay", "ship", "notify"]
 
 
+@pytest.mark.parametrize("has_one_key", [True, False])
+async def test_each_round_of_a_loop_keeps_its_winner(app, has_one_key):
+    paid, passes = [], []
+
+    @app.task(backoff=0)
+    async def buy(run: Run):
+        passes.append(winners := [])
+
+        async def quote(name, n, has_won):
+            await run.step(f"price-{name}-{n}", has_won.wait if name == "bob" else bool)
+            if run.attempt > 1 and name == "ann":
+                await run.step(f"added-{n}", int)
+            return name
+
+        for n in range(6):
+            has_won = asyncio.Event()
+            tasks = [asyncio.create_task(quote(name, n, has_won)) for name in ("ann", "bob")]
+            winners.append(await next(asyncio.as_completed(tasks)))
+            has_won.set()
+            await asyncio.wait(tasks)
+            key = f"pay-{n}" if has_one_key else f"pay-{n}-{winners[n]}"
+            await run.effect(key, lambda _: paid.append(winners[-1]))
+        if run.attempt == 1:
+            raise RetryAfter(0)
+        return winners
+
+    async with app.worker(cached_runs=0):
+        assert await buy.call() == paid == ["ann"] * 6
+    assert len(passes) == (3 if has_one_key else 8)
+
+
+async def test_a_new_loop_at_the_end_can_poll_another_branch(app):
+    passes = []
+
+    @app.task(backoff=0)
+    async def buy(run: Run):
+        passes.append(ready := [])
+
+        async def watch():
+            await run.step("watch", int)
+            for n in itertools.takewhile(lambda _: run.attempt > 1 and not ready, range(100)):
+                await run.step(f"poll-{n}", int)
+
+        async def prepare():
+            ready.append(await run.step("prepare", asyncio.sleep, 0.2))
+
+        await asyncio.gather(watch(), prepare())
+        await run.effect("pay", lambda _: None)
+        if run.attempt == 1:
+            raise RetryAfter(0)
+
+    async with app.worker(cached_runs=0):
+        await buy.call()
+    assert len(passes) <= 5
+
+
+@pytest.mark.parametrize("is_plain", [True, False])
 @pytest.mark.parametrize("cancels", [True, False])
-async def test_an_old_loser_is_not_taken_for_an_addition(app, cancels):
+async def test_an_old_loser_is_not_taken_for_an_addition(app, cancels, is_plain):
     acted = []
 
     @app.task(backoff=0)
@@ -239,19 +296,20 @@ async def test_an_old_loser_is_not_taken_for_an_addition(app, cancels):
             await run.step("login", int)
             await run.step("price", asyncio.sleep, 30 if run.attempt == 1 else 0)
 
-        job, deadline = asyncio.create_task(work()), asyncio.create_task(run.sleep("deadline", 1))
+        job = asyncio.create_task(work())
+        deadline = asyncio.create_task(asyncio.sleep(1) if is_plain else run.sleep("deadline", 1))
         await asyncio.wait([job, deadline], return_when=asyncio.FIRST_COMPLETED)
         outcome = "ship" if job.done() else "refund"
         if cancels or run.attempt == 1:
             job.cancel()
-        for key in ["notify", "log"] * (run.attempt > 1) + [outcome]:
+        for key in [outcome, *["notify", "log"] * (run.attempt > 1), "close"]:
             await run.effect(key, lambda _, key: acted.append(key), key)
         if run.attempt < 3:
             raise RetryAfter(0)
 
     async with app.worker(cached_runs=0):
         await buy.call()
-    assert acted == ["refund", "notify", "log"]
+    assert acted == ["refund", "close", "notify", "log"]
 
 
 def test_a_rejected_run_resumes_behind_a_marker(app):
@@ -266,7 +324,8 @@ def test_a_rejected_run_resumes_behind_a_marker(app):
             if is_new:
                 await run.sleep("added", 3600)
 
-        job, deadline = asyncio.create_task(work()), asyncio.create_task(run.sleep("deadline", 1))
+        deadline = asyncio.ensure_future(await run.start_sleep("deadline", 1))
+        job = asyncio.create_task(work())
         await asyncio.wait([job, deadline], return_when=asyncio.FIRST_COMPLETED)
         key = "ship" if job.done() else "refund"
         await run.effect(key, lambda _: paid.append(key))

@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { setTimeout } from "node:timers/promises";
 import { RetryAfter, type Run } from "caxton-sdk";
-import { cases, gate, type serving } from "./serving.js";
+import { cases, gate, replay, type serving } from "./serving.js";
 
 type Submit = Awaited<ReturnType<typeof serving>>["submit"];
 
 const ADDITIONS = ["step", "effect", "sleep", "date", "all"];
-const PAYMENTS = ["named", "unrelated", "one key", "after a step", "nested"];
+const PAYMENTS = ["named", "numbered", "unrelated", "one key", "after a step", "nested"];
 
 async function add(run: Run, addition: string, key: string) {
   if (addition === "step") return run.step(key, () => setTimeout(100));
@@ -36,6 +36,7 @@ async function race(submit: Submit, addition: string, payment: string, isAwaited
     const pay = (key: string) => run.effect(key, () => paid.push(winner));
     if (payment === "after a step") await run.step("log", () => 1);
     if (payment === "nested") await run.step(`buy-${winner}`, () => pay("pay"));
+    else if (payment === "numbered") await pay(`pay-${winner === "ann" ? 0 : 1}`);
     else if (payment === "unrelated") await pay(winner === "ann" ? "ship" : "refund");
     else await pay(payment === "one key" ? "pay" : `pay-${winner}`);
     over.open();
@@ -69,7 +70,35 @@ async function batch(submit: Submit, addition: string, changed: number) {
   assert.deepEqual(acted, ["pay", "ship", "notify"]);
 }
 
+async function rounds(submit: Submit, hasOneKey: boolean) {
+  const paid: string[] = [];
+  const handle = await submit(async (run) => {
+    const winners = [];
+    for (let n = 0; n < 5; n++) {
+      const over = gate();
+      const quotes = ["ann", "bob"].map(async (name) => {
+        await run.step(`price-${name}-${n}`, () => (name === "bob" ? over.opened : undefined));
+        if (run.attempt > 1 && name === "ann") await run.step(`added-${n}`, () => 1);
+        return name;
+      });
+      const winner = await Promise.race(quotes);
+      over.open();
+      await Promise.all(quotes);
+      await run.effect(hasOneKey ? `pay-${n}` : `pay-${n}-${winner}`, () => paid.push(winner));
+      winners.push(winner);
+    }
+    replay(run);
+    return winners;
+  });
+  assert.deepEqual(await handle.result({ timeout: "170s" }), Array(5).fill("ann"));
+  assert.deepEqual(paid, Array(5).fill("ann"));
+}
+
 cases(0, {
+  async "long: each round of a loop keeps its winner"({ submit }) {
+    await Promise.all([rounds(submit, true), rounds(submit, false)]);
+  },
+
   async "a sleep at the end of the winner keeps the payee"({ submit }) {
     await race(submit, "sleep", "named", true);
   },

@@ -10,16 +10,19 @@ import type { Ticket } from "./order.js";
 const { EFFECT, CHILD } = pb.EntryKind;
 /** Followed by the outcome number of an addition that comes first in the turn in which it begins. */
 const FIRST = "caxton-first-";
+/** A loop that polls another branch would otherwise grow in every replay. */
+const FIRSTS_PER_TURN_MAX = 3;
 
-export function overtaken(addition: string, key: string): FinalFailure {
+export function overtaken(problem: string): FinalFailure {
   return new FinalFailure(
-    `a replay reached '${key}' with another branch in place of the recorded one, which was ` +
-      `waiting for the new '${addition}'. Put that change behind run.version, and resume the run`,
+    `a replay ${problem}, because new code has added an operation that let another branch ` +
+      "finish first. Put that change behind run.version, and resume the run",
   );
 }
 
 export class BranchEnds {
   #old: Entry[];
+  #names?: Map<string, Entry[]>;
   /** How many entries of each turn the code has yet to begin. */
   readonly #missing = new Map<number, number>();
   readonly #lastTurn: number;
@@ -33,6 +36,9 @@ export class BranchEnds {
   readonly #waits = new Set<Ticket>();
   /** The outcome numbers of the overtaken additions that have ended. */
   readonly #late: number[] = [];
+  /** Those that the code has then joined, and how many of each turn come first already. */
+  readonly #joined: number[] = [];
+  readonly #firsts = new Map<number, number>();
   #isLate = false;
   /** A race has been decided since an addition was overtaken. */
   #hasRaced = false;
@@ -47,7 +53,9 @@ export class BranchEnds {
     private readonly history: History,
     expected: Entry[],
   ) {
-    this.#old = expected.filter((each) => !each.origin.insertedAt);
+    this.#old = expected.filter(
+      ({ key, origin }) => !origin.insertedAt && !key.includes("caxton-"),
+    );
     for (const { origin } of this.#old) this.#count(origin.turn, 1);
     this.#lastTurn = this.#old.at(-1)?.origin.turn ?? 0;
   }
@@ -61,8 +69,10 @@ export class BranchEnds {
     for (const each of [this.#overtaken, this.#due, this.#waits]) each.delete(ticket);
     // Otherwise an earlier pass has observed it in this order, and has acted on that.
     this.#isLate = Boolean(late) && ticket.origin.insertedAt >= this.#lastTurn;
-    if (this.#isLate) this.#late.push(ticket.number!);
     const turn = late ?? (this.#open.delete(ticket) ? this.#turn : 0);
+    const firsts = this.#firsts.get(turn) ?? 0;
+    if (turn && this.comesFirst(ticket.number!)) this.#firsts.set(turn, firsts + 1);
+    else if (this.#isLate && firsts < FIRSTS_PER_TURN_MAX) this.#late.push(ticket.number!);
     if (turn !== this.#turn) {
       for (const each of this.#open) this.#overtake(each);
       this.#open.clear();
@@ -82,18 +92,29 @@ export class BranchEnds {
     this.#hasRaced ||= this.#overtaken.size > 0;
   }
 
-  /** Whether the code has waited for a late addition before it begins this recorded operation. */
-  isDelayed(key: string): boolean {
-    return this.#isLate && this.#hasRaced && Boolean(this.#oldEntry(key)) && !this.#skipped(false);
+  /** Returns the markers that restore the order, if that must precede this operation. */
+  markersBefore(key: string, position: number): string[] {
+    const turn = this.#oldEntry(key)?.origin.turn;
+    if (!turn) return [];
+    const joins = this.#isLate && this.#hasRaced && !this.#skipped(false);
+    // While the code keeps to its history, one replay can serve all rounds of a loop.
+    const canWait = turn < this.#lastTurn && (turn === position + 1 || !joins);
+    if (joins) this.#join();
+    return canWait ? [] : this.#markers();
   }
 
-  follows(ticket: Ticket): boolean {
-    return this.#followers.has(ticket);
+  /** Any other new operation may be the next part of an addition. */
+  markersBeforeCall(call: Ticket): string[] {
+    if (this.#followers.has(call)) this.#join();
+    return this.#markers();
   }
 
-  /** Returns the markers that restore the order in which the branches have ended. */
-  takeMarkers(): string[] {
-    return this.#late.splice(0).map((number) => FIRST + number);
+  #join(): void {
+    for (const number of this.#late.splice(0)) this.#joined.push(number);
+  }
+
+  #markers(): string[] {
+    return this.#joined.map((number) => FIRST + number);
   }
 
   /** Returns the addition without which the code has reached a recorded operation. */
@@ -121,14 +142,19 @@ export class BranchEnds {
 
   /** Returns the recorded call that this new one may replace. */
   rival(call: Ticket): string | undefined {
+    if (!this.#followers.has(call)) return undefined;
     const { history } = this;
+    const name = nameOf(call.key);
+    // The call of another item may only be waiting for the addition.
+    const isItem = (this.#names ??= Map.groupBy(this.#old, ({ key }) => nameOf(key))).get(
+      name,
+    )?.[1];
     this.#old = this.#old.filter(({ key }) => !history.reached.has(key));
     return this.#old.find(
       ({ key, kind, origin }) =>
         origin.turn >= this.#changedTurn &&
         (kind === EFFECT || kind === CHILD || history.hasActedIn(key)) &&
-        // The call of another item may only be waiting for the addition.
-        nameOf(key) !== nameOf(call.key),
+        !(isItem && nameOf(key) === name),
     )?.key;
   }
 

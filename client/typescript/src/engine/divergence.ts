@@ -27,21 +27,23 @@ export class DivergenceGuard {
 
   /** Starts the replay again if the code has joined branches that ended in another order. */
   restoreEnds(scope: Scope, key: string): void {
-    const ends = endsFor(scope, key);
-    if (ends?.isDelayed(key)) this.#restore(ends, scope);
+    this.#restore(endsFor(scope, key)?.markersBefore(key, scope.queue.position), scope);
   }
 
-  #restore(ends: BranchEnds, scope: Scope): void {
-    const markers = ends.takeMarkers();
-    if (!markers.length || this.#replays() >= REPLAYS_MAX) return;
+  #restore(markers: string[] | undefined, scope: Scope): void {
+    if (!markers?.length) return;
+    this.live.check(scope);
     for (const marker of markers) recordPassed(this.live.scheduler.exchange, marker, 0);
-    this.replayAgain("new code has changed the order in which branches end", scope);
+    const problem = "new code has changed the order in which branches end";
+    throw this.live.fail(new RetryAfter(0, problem, { charged: false }), scope);
   }
 
   checkEnds(operation: Operation): void {
     const { scope, key } = operation;
     const addition = endsFor(scope, key)?.began(operation, scope.queue.races);
-    if (addition) this.#reject(overtaken(addition, key), scope);
+    if (!addition) return;
+    const problem = `reached '${key}' with a winner in place of the recorded one`;
+    this.#reject(overtaken(`${problem}, which was waiting for '${addition}'`), scope);
   }
 
   #reject(failure: Error, scope: Scope): never {
@@ -50,8 +52,10 @@ export class DivergenceGuard {
   }
 
   checkWinner({ scope, key }: Operation): void {
-    const winner = scope.queue.passed?.lostCause(key, scope.queue.position);
-    if (winner) {
+    const { passed, ends, position } = scope.queue;
+    const winner = passed?.lostCause(key, position);
+    // An addition that comes first begins before its recorded turn.
+    if (winner && !ends?.comesFirst(this.live.history.known(key).outcome)) {
       this.#recordLosers();
       this.replayAgain(`'${winner}' was not reached in time`, scope);
       throw this.live.fail(lostRace(winner, key), scope);
@@ -64,11 +68,14 @@ export class DivergenceGuard {
     const { entries } = this.live.history;
     if (entries.has(call.key) || entries.has(outer.key)) return;
     const { ends } = this.live.root.queue;
-    const isFollower = ends?.follows(outer);
-    if (ends && isFollower) this.#restore(ends, call.scope);
+    this.#restore(ends?.markersBeforeCall(outer), call.scope);
     this.#checkPassedBranches(outer, call.scope);
-    const rival = isFollower && ends?.rival(outer);
-    if (rival) this.#reject(replaced(rival, outer.key), call.scope);
+    const rival = ends?.rival(outer);
+    if (rival)
+      this.#reject(
+        overtaken(`began '${outer.key}' in place of the recorded '${rival}'`),
+        call.scope,
+      );
   }
 
   #checkPassedBranches({ key, origin }: Operation, scope: Scope): void {
@@ -87,14 +94,10 @@ export class DivergenceGuard {
       recordPassed(this.live.scheduler.exchange, key, 0);
   }
 
-  #replays(): number {
-    return replayedAgain.filter((id) => id === this.live.history.runId).length;
-  }
-
   /** Ends the attempt without charging it, and returns only if that has not helped. */
   replayAgain(problem: string, scope: Scope): void {
     this.live.check(scope);
-    const count = this.#replays();
+    const count = replayedAgain.filter((id) => id === this.live.history.runId).length;
     if (count >= REPLAYS_MAX) return;
     if (replayedAgain.push(this.live.history.runId) > REPLAYS_REMEMBERED) replayedAgain.shift();
     throw this.live.fail(

@@ -19,20 +19,22 @@ if TYPE_CHECKING:
 
 # Followed by the outcome number of an addition that comes first in the turn in which it begins.
 _FIRST = "caxton-first-"
+# A loop that polls another branch would otherwise grow in every replay.
+_FIRSTS_PER_TURN_MAX = 3
 _CALLS = pb.ENTRY_KIND_EFFECT, pb.ENTRY_KIND_CHILD
 
 
-def overtaken(addition: str, key: str) -> FinalFailure:
+def overtaken(problem: str) -> FinalFailure:
     return FinalFailure(
-        f"a replay reached '{key}' with another branch in place of the recorded one, which was "
-        f"waiting for the new '{addition}'. Put that change behind run.version, and resume the run"
+        f"a replay {problem}, because new code has added an operation that let another branch "
+        "finish first. Put that change behind run.version, and resume the run"
     )
 
 
 class BranchEnds:
     def __init__(self, history: History, expected: Iterable[Message]) -> None:
         self._history = history
-        self._old = [each for each in expected if not each.origin.inserted_at]
+        self._old = [e for e in expected if not e.origin.inserted_at and "caxton-" not in e.key]
         # How many entries of each turn the code has yet to begin.
         self._missing = Counter(each.origin.turn for each in self._old)
         self._last_turn = max(self._missing, default=0)
@@ -46,6 +48,9 @@ class BranchEnds:
         self._waits: dict[Ticket, int] = {}
         # The outcome numbers of the overtaken additions that have ended.
         self._late: list[int] = []
+        # Those that the code has then joined, and how many of each turn come first already.
+        self._joined: list[int] = []
+        self._firsts = Counter[int]()
         # The branch and the thread that have observed the last outcome, and whether it was late.
         self._observer, self._thread, self._is_late = 0, 0, False
         # The branches that have gone on in another order, and the turn in which that began.
@@ -62,9 +67,11 @@ class BranchEnds:
         self._waits.pop(ticket, None)
         # Otherwise an earlier pass has observed it in this order, and has acted on that.
         self._is_late = bool(late) and ticket.origin.inserted_at >= self._last_turn
-        if self._is_late:
-            self._late.append(ticket.number)
         turn = late or self._open.pop(ticket, 0)
+        if turn and self.comes_first(ticket.number):
+            self._firsts[turn] += 1
+        elif self._is_late and self._firsts[turn] < _FIRSTS_PER_TURN_MAX:
+            self._late.append(ticket.number)
         if turn != self._turn:
             for each in self._open:
                 self._overtake(each)
@@ -73,18 +80,23 @@ class BranchEnds:
         self._turn = turn or (position + 1 if is_old and position < self._last_turn else 0)
         self._observer, self._thread = ticket.branch, ticket.thread
 
-    def take_markers(self, branch: int) -> list[str]:
-        """Returns the markers that restore the order, if this branch has joined late additions."""
-        if not self._is_late or not self._joins(branch) or self._skipped():
-            return []
-        self._note_change(branch, self._turn)
-        late, self._late = self._late, []
-        return [f"{_FIRST}{number}" for number in late]
+    def take_markers(self, key: str, branch: int, position: int) -> list[str]:
+        """Returns the markers that restore the order, if that must precede this operation."""
+        joins = self._joins(branch)
+        if self._is_late and joins and not self._skipped():
+            self._note_change(branch, self._turn)
+            self._joined += self._late
+            self._late.clear()
+        # While the code keeps to its history, one replay can serve all rounds of a loop.
+        if turn := self._old_turn(key):
+            can_wait = turn < self._last_turn and (turn == position + 1 or not joins)
+        else:
+            can_wait = bool(branch and self._turn) and not joins
+        return [] if can_wait else [f"{_FIRST}{number}" for number in self._joined]
 
     def began(self, ticket: Ticket) -> str:
         """Returns the addition without which the code has reached a recorded operation."""
-        entry, branch = self._history.entries.get(ticket.key), ticket.branch
-        old_turn = entry.origin.turn if entry and not entry.origin.inserted_at else 0
+        old_turn, branch = self._old_turn(ticket.key), ticket.branch
         if self._joins(branch):
             if addition := self._skipped(counts_waits=not old_turn):
                 self._note_change(branch, turn := self._overtaken[addition])
@@ -117,6 +129,10 @@ class BranchEnds:
             if has_acted and is_like and each.origin.turn >= self._changed_turn:
                 return str(each.key)
         return ""
+
+    def _old_turn(self, key: str) -> int:
+        entry = self._history.entries.get(key)
+        return int(entry.origin.turn) if entry and not entry.origin.inserted_at else 0
 
     def _joins(self, branch: int) -> bool:
         return self._observer not in (0, branch) or self._observer in self._joiners

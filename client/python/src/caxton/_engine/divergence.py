@@ -3,7 +3,6 @@
 import math
 import random
 import re
-import threading
 from collections import deque
 
 from caxton._engine.branch_ends import BranchEnds, overtaken
@@ -62,7 +61,8 @@ class DivergenceGuard:
         if is_new and (ends := self._root.queue.ends):
             with self._scheduler.lock:
                 if recorded := ends.rival(outer := _outermost(operation)):
-                    self._reject(replaced(recorded, outer.key), operation.scope)
+                    problem = f"began '{outer.key}' in place of the recorded '{recorded}'"
+                    self._reject(overtaken(problem), operation.scope)
         if not is_new or operation.scope is not self._root:
             return
         if has_branches.get() and self._is_side_thread():
@@ -138,17 +138,18 @@ class DivergenceGuard:
 
     def restore_ends(self, key: str) -> None:
         """Starts the replay again if the code has joined branches that ended in another order."""
-        root = self._root
-        ends = self._ends_for(key)
-        if ends and (markers := ends.take_markers(root.branch())) and self._may_replay_again():
+        root, ends = self._root, self._ends_for(key)
+        if ends and (markers := ends.take_markers(key, root.branch(), root.queue.position)):
             for marker in markers:
                 record_passed(self._scheduler.exchange, marker, 0)
-            self.replay_again(root, "new code has changed the order in which branches end")
+            problem = "new code has changed the order in which branches end"
+            raise self._scheduler.exit(RetryAfter(0, problem, charged=False), root)
 
     def check_ends(self, operation: Operation) -> None:
-        operation.branch, operation.thread = self._root.branch(), threading.get_ident()
+        operation.note_caller()
         if (ends := self._ends_for(operation.key)) and (addition := ends.began(operation)):
-            self._reject(overtaken(addition, operation.key))
+            problem = f"reached '{operation.key}' with a winner in place of the recorded one"
+            self._reject(overtaken(f"{problem}, which was waiting for '{addition}'"))
 
     def _ends_for(self, key: str) -> BranchEnds | None:
         # A new version marker makes the replay start again anyway.
@@ -199,13 +200,9 @@ class DivergenceGuard:
                     self._scheduler.exchange.queue(report)
                 raise self._scheduler.exit(FinalFailure(problem), self._root)
 
-    def _may_replay_again(self) -> bool:
-        return _replayed_again.count(self._history.run_id) < _REPLAYS_MAX
-
     def replay_again(self, scope: Scope, problem: str) -> None:
         """Ends the attempt without charging it, and returns only if that has not helped."""
-        if self._may_replay_again():
-            count = _replayed_again.count(self._history.run_id)
+        if (count := _replayed_again.count(self._history.run_id)) < _REPLAYS_MAX:
             if not self._scheduler.ended.done:
                 _replayed_again.append(self._history.run_id)
             raise self._scheduler.exit(

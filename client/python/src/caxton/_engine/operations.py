@@ -171,6 +171,8 @@ async def _observe(live: Invocation, operation: Operation, meanwhile: Work | Non
             raise scope.exit()
         if job := current_job():
             delay_job(live, operation, live.history.settled(operation.key))
+        if operation.scope is scope and scope.queue.ends:
+            operation.note_caller()
         operation.racing = False
         operation.waiters.append(waiter := Waiter(scope))
         if not waiter.future:

@@ -53,7 +53,7 @@ class Ticket:
     pause_millis: int | None = None
     # For how long added waits had held up its turn when it began.
     held_millis = 0.0
-    # The `Scope.branch` and the thread that began it, if a replay follows the ends of branches.
+    # The `Scope.branch` and the thread of its last caller, which only a replay notes.
     branch = thread = 0
     kind: int
 
@@ -153,6 +153,7 @@ class DeliveryQueue(Generic[T]):
         if known and known.origin.inserted_at:
             ticket.origin = known.origin
             if self.ends and self.ends.comes_first(known.outcome):
+                # This changes the entry too, so that no check finds the operation early.
                 ticket.origin.turn, is_wait = self.position + 1, False
             (self._added if is_wait else self._inserted).add(ticket)
             return

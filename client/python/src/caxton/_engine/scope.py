@@ -204,6 +204,9 @@ class Operation(Ticket):
         # Set when it has an outcome, or will not get one in this invocation.
         self.ended: Promise[Any] = Promise()
 
+    def note_caller(self) -> None:
+        self.branch, self.thread = self.scope.branch(), threading.get_ident()
+
     def is_awaited(self) -> bool:
         return bool(self.waiters or self.contests)
 

@@ -94,14 +94,19 @@ class BranchEndsTest extends WorkflowTestBase {
       for (Future<String> job : words[2].equals("running") ? jobs : List.<Future<String>>of()) {
         var unused = job.get();
       }
-      replayTwice(run);
       return winner;
     }
   }
 
+  private String buy(DurableRun run, String program) throws Exception {
+    String winner = race(run, program);
+    replayTwice(run);
+    return winner;
+  }
+
   @Test
   void shouldKeepThePayeeAfterASleepAtTheEndOfTheWinner() throws Exception {
-    serve(FLOW, this::race);
+    serve(FLOW, this::buy);
     assertThat(FLOW.submit(client, "sleep named awaited").result(WAIT)).isEqualTo("ann");
     assertThat(calls).containsExactly("sleep named awaited: ann");
   }
@@ -110,7 +115,7 @@ class BranchEndsTest extends WorkflowTestBase {
   @ParameterizedTest
   @ValueSource(strings = {"awaited", "running", "cancelled"})
   void shouldKeepTheWinnerOrFail(String loser) throws Exception {
-    serve(FLOW, this::race);
+    serve(FLOW, this::buy);
     Map<String, RunHandle<String>> runs = new LinkedHashMap<>();
     for (String addition : ADDITIONS) {
       for (String payment : PAYMENTS) {
@@ -127,6 +132,26 @@ class BranchEndsTest extends WorkflowTestBase {
       }
     }
     assertThat(calls).containsExactlyInAnyOrderElementsOf(runs.keySet());
+  }
+
+  @Tag("long")
+  @ParameterizedTest
+  @ValueSource(strings = {"single", "named"})
+  void shouldKeepTheWinnerOfEachRound(String payment) throws Exception {
+    List<String> programs =
+        Stream.of(0, 1, 2, 3, 4).map(n -> "step " + payment + " awaited " + n).toList();
+    RunHandle<String> handle =
+        start(
+            (run, input) -> {
+              StringBuilder winners = new StringBuilder();
+              for (int n = 0; n < programs.size(); n++) {
+                winners.append(race(run.scope(n), programs.get(n)));
+              }
+              replayTwice(run);
+              return winners.toString();
+            });
+    assertThat(handle.result(WAIT)).isEqualTo("ann".repeat(programs.size()));
+    assertThat(calls).hasSameSizeAs(programs);
   }
 
   @Tag("long")

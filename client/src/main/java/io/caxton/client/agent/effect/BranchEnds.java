@@ -3,7 +3,9 @@ package io.caxton.client.agent.effect;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import io.caxton.client.agent.FinalFailure;
+import io.caxton.client.agent.RetryAfter;
 import io.caxton.v1.RecordedEffect;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -25,6 +27,9 @@ final class BranchEnds {
    * Followed by the outcome number of an addition that comes first in the turn in which it begins.
    */
   private static final String FIRST = "caxton-first-";
+
+  /** A loop that polls another thread would otherwise grow in every replay. */
+  private static final int FIRSTS_PER_TURN_MAX = 3;
 
   private final Invocation live;
   private final History history;
@@ -52,6 +57,12 @@ final class BranchEnds {
   /** The outcome numbers of the overtaken additions that have ended. */
   private final List<Integer> late = new ArrayList<>();
 
+  /** Those that the code has then joined. */
+  private final List<Integer> joined = new ArrayList<>();
+
+  /** The turns of the additions that come first already. */
+  private final Multiset<Integer> firsts = HashMultiset.create();
+
   /** The thread that has observed the last outcome. */
   private Thread observer;
 
@@ -67,7 +78,9 @@ final class BranchEnds {
     live = scope.live;
     history = live.history;
     if (scope.isRoot()) {
-      history.begunIn("").stream().filter(BranchEnds::isOld).forEach(old::add);
+      history.begunIn("").stream()
+          .filter(each -> isOld(each) && !each.getKey().contains("caxton-"))
+          .forEach(old::add);
     }
     old.forEach(each -> missing.add(each.getOrigin().getTurn()));
     lastTurn = old.isEmpty() ? 0 : old.getLast().getOrigin().getTurn();
@@ -91,33 +104,50 @@ final class BranchEnds {
     int insertedAt = operation.origin.getInsertedAt();
     // Otherwise an earlier pass has observed it in this order, and has acted on that.
     isLate = lateTurn != null && insertedAt >= lastTurn;
-    if (isLate) {
+    int prolonged = lateTurn != null ? lateTurn : open.remove(operation) ? turn : 0;
+    if (prolonged > 0 && comesFirst(operation.number)) {
+      firsts.add(prolonged);
+    } else if (isLate && firsts.count(prolonged) < FIRSTS_PER_TURN_MAX) {
       late.add(operation.number);
     }
-    int prolonged = lateTurn != null ? lateTurn : open.remove(operation) ? turn : 0;
     if (prolonged != turn) {
       open.forEach(this::overtake);
       open.clear();
     }
     boolean isOld = operation.number == position && insertedAt == 0;
     turn = prolonged == 0 && isOld && position < lastTurn ? position + 1 : prolonged;
-    observer = operation.starter;
+    observer =
+        operation.waiters.stream().map(each -> each.thread).findFirst().orElse(operation.starter);
   }
 
   /** Starts the replay again if the calling thread has joined others in another order. */
   void restoreOrder(Operation operation) {
-    if (!isLate || late.isEmpty() || !joins(operation) || skipped(false).isPresent()) {
+    boolean joins = joins(operation);
+    if (isLate && joins && skipped(false).isEmpty()) {
+      noteChange(turn);
+      joined.addAll(late);
+      late.clear();
+    }
+    if (joined.isEmpty()) {
       return;
     }
-    noteChange(turn);
-    List<Integer> numbers = List.copyOf(late);
-    late.clear();
-    Optional<RuntimeException> again =
-        live.nextReplay("new code has changed the order in which threads end", FIRST);
-    if (again.isPresent()) {
-      numbers.forEach(number -> new VersionMarkers(live).record(FIRST + number, 0));
-      throw live.fail(again.get(), operation.scope);
+    // While the code keeps to its history, one replay can serve all rounds of a loop.
+    int next = operation.scope.queue().position + 1;
+    boolean canWait =
+        oldTurn(operation)
+            .map(recorded -> recorded < lastTurn && (recorded == next || !joins))
+            .orElse(turn > 0 && !joins && !operation.starter.equals(live.root.main));
+    if (!canWait) {
+      joined.forEach(number -> new VersionMarkers(live).record(FIRST + number, 0));
+      joined.clear();
+      live.replayRequested = true;
+      String problem = "new code has changed the order in which threads end";
+      throw live.fail(RetryAfter.release(Duration.ofMillis(1), problem), operation.scope);
     }
+  }
+
+  private Optional<Integer> oldTurn(Operation operation) {
+    return history.find(operation.key).filter(BranchEnds::isOld).map(e -> e.getOrigin().getTurn());
   }
 
   /** Ends the attempt if the code has reached a recorded operation without an addition. */
@@ -126,15 +156,17 @@ final class BranchEnds {
       return;
     }
     restoreOrder(operation);
-    Optional<Integer> recordedTurn =
-        history.find(operation.key).filter(BranchEnds::isOld).map(e -> e.getOrigin().getTurn());
+    Optional<Integer> recordedTurn = oldTurn(operation);
     boolean isOwn = operation.starter.equals(live.root.main);
     if (joins(operation)) {
       Optional<Operation> addition = skipped(recordedTurn.isEmpty());
       Optional<Integer> skippedTurn = addition.map(overtaken::get);
       skippedTurn.ifPresent(this::noteChange);
       if (addition.isPresent() && skippedTurn.equals(recordedTurn)) {
-        reject(operation, overtaken(addition.get(), operation));
+        reject(
+            operation,
+            "reached '%s' with a winner in place of the recorded one, which was waiting for '%s'"
+                .formatted(operation.key, addition.get().key));
       } else if (isOwn && addition.isEmpty() && recordedTurn.isPresent()) {
         clear();
       }
@@ -170,21 +202,20 @@ final class BranchEnds {
               ? each.getOrigin().getSite() == 0
               : SubstitutionGuard.areAlternatives(each.getKey(), outer.key);
       if (isLike && each.getOrigin().getTurn() >= changedTurn && history.hasActed(each)) {
-        reject(call, PassedBranches.replaced(each, outer));
+        reject(
+            call, "began '%s' in place of the recorded '%s'".formatted(outer.key, each.getKey()));
       }
     }
   }
 
-  private void reject(Operation operation, FinalFailure failure) {
-    live.replayIfAllowed(operation.scope, failure.getMessage());
-    throw live.fail(failure, operation.scope);
-  }
-
-  private static FinalFailure overtaken(Operation addition, Operation reached) {
-    return new FinalFailure(
-        ("a replay reached '%s' with another thread in place of the recorded one, which was waiting"
-                + " for the new '%s'. Put that change behind run.version, and resume the run")
-            .formatted(reached.key, addition.key));
+  private void reject(Operation operation, String problem) {
+    String message =
+        "a replay "
+            + problem
+            + ", because new code has added an operation that let another thread"
+            + " finish first. Put that change behind run.version, and resume the run";
+    live.replayIfAllowed(operation.scope, message);
+    throw live.fail(new FinalFailure(message), operation.scope);
   }
 
   /** A pool's next job also follows another thread, but it has a known site. */

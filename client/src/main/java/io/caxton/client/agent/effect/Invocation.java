@@ -329,7 +329,8 @@ final class Invocation {
             scope);
       }
       // A new version marker makes the replay start again anyway.
-      boolean followsEnds = scope.queue().marker.isEmpty() && isReplayed(scope);
+      boolean followsEnds =
+          scope.queue().marker.isEmpty() && isReplayed(scope) && !key.contains("caxton-");
       if (followsEnds) {
         scope.queue().ends.restoreOrder(operation);
       }
