@@ -177,6 +177,42 @@ async def test_a_race_of_threads_keeps_its_winner_or_fails(app, is_awaited):
         assert result == "ann" or (seconds > 1 and not is_awaited and REJECTED in str(result))
 
 
+@pytest.mark.parametrize("is_blocking", [True, False])
+async def test_a_plain_timeout_does_not_pass_an_addition(app, monkeypatch, is_blocking):
+    monkeypatch.setattr(order, "_PATIENCE_SECONDS", 3)
+    paid = {}
+
+    def wait_in_thread(run: SyncRun, seconds: float):
+        def work():
+            run.step("price", int)
+            if seconds in paid:
+                run.sleep("added", seconds) if seconds else run.step("added", int)
+
+        job = futures.ThreadPoolExecutor().submit(work)
+        key = "ship-order" if futures.wait([job], timeout=2).done else "refund-payment"
+        run.effect(key, lambda _: paid.setdefault(seconds, []).append(key))
+        if run.attempt == 1:
+            raise RetryAfter(0)
+
+    async def wait_in_task(run: Run, seconds: float):
+        async def work():
+            await run.step("price", int)
+            if seconds in paid:
+                await (run.sleep("added", seconds) if seconds else run.step("added", int))
+
+        done, _ = await asyncio.wait([asyncio.create_task(work())], timeout=2)
+        key = "ship-order" if done else "refund-payment"
+        await run.effect(key, lambda _: paid.setdefault(seconds, []).append(key))
+        if run.attempt == 1:
+            raise RetryAfter(0)
+
+    buy = app.task(backoff=0)(wait_in_thread if is_blocking else wait_in_task)
+    async with app.worker(cached_runs=0):
+        results = await asyncio.gather(*map(buy.call, [0.0, 3.0]), return_exceptions=True)
+    assert paid == {0: ["ship-order"], 3: ["ship-order"]}
+    assert all(each is None or REJECTED in str(each) for each in results)
+
+
 async def test_a_batch_can_gain_an_end_and_an_effect(app):
     acted = Counter()
 
@@ -215,7 +251,7 @@ async def test_a_batch_of_threads_can_gain_an_end_and_an_effect(app):
         def item(n):
             run.step(f"price-{n}", time.sleep, n / 10)
             if run.attempt > 1 and n < 2:
-                run.step(f"added-{n}", int)
+                run.effect("pay-note" if n else "note", lambda _: None)
 
         with futures.ThreadPoolExecutor() as pool:
             list(pool.map(item, range(3)))

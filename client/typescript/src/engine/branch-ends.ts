@@ -1,6 +1,6 @@
-// Notices that an operation at the end of a branch has let another branch win a race. Nothing
+// Notices that an operation at the end of a branch has let another branch finish first. Nothing
 // recorded follows such an addition in its branch, so a replay cannot know that the other branches
-// should wait for it. That shows only when the code goes on after the race.
+// should wait for it. That shows only when the code joins the branches.
 import { FinalFailure } from "../errors.js";
 import { pb } from "../protocol/index.js";
 import { nameOf } from "./contention.js";
@@ -40,6 +40,8 @@ export class BranchEnds {
   readonly #joined: number[] = [];
   readonly #firsts = new Map<number, number>();
   #isLate = false;
+  /** The last outcome was late, and the code may have been waiting for its branch. */
+  #mayJoin = false;
   /** A race has been decided since an addition was overtaken. */
   #hasRaced = false;
   /** The code is reacting to a race, or to one of `#followers`. */
@@ -64,7 +66,7 @@ export class BranchEnds {
     return this.history.entries.has(FIRST + outcome);
   }
 
-  delivered(ticket: Ticket, position: number): void {
+  delivered(ticket: Ticket, position: number, isAlone: boolean): void {
     const late = this.#overtaken.get(ticket);
     for (const each of [this.#overtaken, this.#due, this.#waits]) each.delete(ticket);
     // Otherwise an earlier pass has observed it in this order, and has acted on that.
@@ -81,7 +83,8 @@ export class BranchEnds {
     this.#turn = turn || (isOld && position < this.#lastTurn ? position + 1 : 0);
     this.#joins = this.#followers.delete(ticket);
     // Promise.all is not observed, but it may have ended with the last addition.
-    if (this.#isLate && this.#hasRaced && !this.#overtaken.size) {
+    this.#mayJoin = this.#isLate && (this.#hasRaced || isAlone);
+    if (this.#mayJoin && !this.#overtaken.size) {
       this.#joins = true;
       this.#changedTurn = Math.min(this.#changedTurn, turn);
     }
@@ -96,7 +99,7 @@ export class BranchEnds {
   markersBefore(key: string, position: number): string[] {
     const turn = this.#oldEntry(key)?.origin.turn;
     if (!turn) return [];
-    const joins = this.#isLate && this.#hasRaced && !this.#skipped(false);
+    const joins = this.#mayJoin && !this.#skipped(false);
     // While the code keeps to its history, one replay can serve all rounds of a loop.
     const canWait = turn < this.#lastTurn && (turn === position + 1 || !joins);
     if (joins) this.#join();
@@ -142,7 +145,7 @@ export class BranchEnds {
 
   /** Returns the recorded call that this new one may replace. */
   rival(call: Ticket): string | undefined {
-    if (!this.#followers.has(call)) return undefined;
+    if (!this.#hasRaced || !this.#followers.has(call)) return undefined;
     const { history } = this;
     const name = nameOf(call.key);
     // The call of another item may only be waiting for the addition.

@@ -505,7 +505,7 @@ export class DeliveryQueue<T extends Ticket> {
     if (!this.#held.length && !this.#inserted?.size) this.passed?.advanced();
     this.#stragglers?.restart();
     this.#added?.delivered(ticket, inOrder);
-    this.ends?.delivered(ticket, this.#position);
+    this.ends?.delivered(ticket, this.#position, this.open.size === 1);
     this.remove(ticket);
     this.reacting = true;
     if (!this.open.size) this.#since = now();

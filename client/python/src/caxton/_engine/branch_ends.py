@@ -21,6 +21,8 @@ if TYPE_CHECKING:
 _FIRST = "caxton-first-"
 # A loop that polls another branch would otherwise grow in every replay.
 _FIRSTS_PER_TURN_MAX = 3
+# Code that begins an operation later than this may have waited for a plain timeout.
+_PROMPT_MILLIS = 250
 _CALLS = pb.ENTRY_KIND_EFFECT, pb.ENTRY_KIND_CHILD
 
 
@@ -37,6 +39,7 @@ class BranchEnds:
         self._old = [e for e in expected if not e.origin.inserted_at and "caxton-" not in e.key]
         # How many entries of each turn the code has yet to begin.
         self._missing = Counter(each.origin.turn for each in self._old)
+        self._prompt = {e.origin.turn for e in self._old if e.origin.lag_millis <= _PROMPT_MILLIS}
         self._last_turn = max(self._missing, default=0)
         # The turn that an addition would now prolong, or 0 if the code has kept to its history.
         self._turn = 0
@@ -72,13 +75,11 @@ class BranchEnds:
             self._firsts[turn] += 1
         elif self._is_late and self._firsts[turn] < _FIRSTS_PER_TURN_MAX:
             self._late.append(ticket.number)
-        if turn != self._turn:
-            for each in self._open:
-                self._overtake(each)
-            self._open.clear()
+        self._pass_open(turn)
         is_old = ticket.number == position and not ticket.origin.inserted_at
         self._turn = turn or (position + 1 if is_old and position < self._last_turn else 0)
-        self._observer, self._thread = ticket.branch, ticket.thread
+        if not ticket.is_timeout:
+            self._observer, self._thread = ticket.branch, ticket.thread
 
     def take_markers(self, key: str, branch: int, position: int) -> list[str]:
         """Returns the markers that restore the order, if that must precede this operation."""
@@ -97,6 +98,9 @@ class BranchEnds:
     def began(self, ticket: Ticket) -> str:
         """Returns the addition without which the code has reached a recorded operation."""
         old_turn, branch = self._old_turn(ticket.key), ticket.branch
+        is_slow = ticket.origin.lag_millis > _PROMPT_MILLIS and not old_turn
+        if is_slow and self._turn in self._prompt and self._joins(branch):
+            self._pass_open(0)  # A plain timeout has overtaken them.
         if self._joins(branch):
             if addition := self._skipped(counts_waits=not old_turn):
                 self._note_change(branch, turn := self._overtaken[addition])
@@ -136,6 +140,13 @@ class BranchEnds:
 
     def _joins(self, branch: int) -> bool:
         return self._observer not in (0, branch) or self._observer in self._joiners
+
+    def _pass_open(self, turn: int) -> None:
+        if turn != self._turn:
+            for each in self._open:
+                self._overtake(each)
+            self._open.clear()
+            self._turn = turn
 
     def _overtake(self, addition: Ticket) -> None:
         self._overtaken[addition] = self._turn

@@ -17,6 +17,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -132,6 +133,43 @@ class BranchEndsTest extends WorkflowTestBase {
       }
     }
     assertThat(calls).containsExactlyInAnyOrderElementsOf(runs.keySet());
+  }
+
+  @Tag("long")
+  @Test
+  void shouldNotPayAFallbackBecauseOfAnAddition() throws Exception {
+    RunHandle<String> handle =
+        start(
+            (run, input) -> {
+              var job =
+                  Executors.newVirtualThreadPerTaskExecutor()
+                      .submit(
+                          () -> {
+                            run.step("price", () -> {});
+                            if (!calls.isEmpty()) {
+                              run.sleep("added", Duration.ofSeconds(3));
+                            }
+                            return "ship-order";
+                          });
+              String key = within(job, "refund-payment");
+              run.effect(key, String.class, call -> note(key));
+              replayOnce(run);
+              return key;
+            });
+    try {
+      assertThat(handle.result(WAIT)).isEqualTo("ship-order");
+    } catch (RunFailed rejected) {
+      assertThat(rejected).hasMessageContaining("in place of the recorded");
+    }
+    assertThat(calls).containsExactly("ship-order");
+  }
+
+  private static String within(Future<String> job, String fallback) throws Exception {
+    try {
+      return job.get(2, TimeUnit.SECONDS);
+    } catch (TimeoutException late) {
+      return fallback;
+    }
   }
 
   @Tag("long")

@@ -31,6 +31,9 @@ final class BranchEnds {
   /** A loop that polls another thread would otherwise grow in every replay. */
   private static final int FIRSTS_PER_TURN_MAX = 3;
 
+  /** Code that begins an operation later than this may have waited for a plain timeout. */
+  private static final int PROMPT_MILLIS = 250;
+
   private final Invocation live;
   private final History history;
   private final List<RecordedEffect> old = new ArrayList<>();
@@ -38,6 +41,7 @@ final class BranchEnds {
   /** The turns of the entries that the code has yet to begin. */
   private final Multiset<Integer> missing = HashMultiset.create();
 
+  private final Set<Integer> promptTurns = new HashSet<>();
   private final int lastTurn;
 
   /** The turn that an addition would now prolong, or 0 if the code has kept to its history. */
@@ -82,7 +86,12 @@ final class BranchEnds {
           .filter(each -> isOld(each) && !each.getKey().contains("caxton-"))
           .forEach(old::add);
     }
-    old.forEach(each -> missing.add(each.getOrigin().getTurn()));
+    for (RecordedEffect each : old) {
+      missing.add(each.getOrigin().getTurn());
+      if (each.getOrigin().getLagMillis() <= PROMPT_MILLIS) {
+        promptTurns.add(each.getOrigin().getTurn());
+      }
+    }
     lastTurn = old.isEmpty() ? 0 : old.getLast().getOrigin().getTurn();
   }
 
@@ -110,10 +119,7 @@ final class BranchEnds {
     } else if (isLate && firsts.count(prolonged) < FIRSTS_PER_TURN_MAX) {
       late.add(operation.number);
     }
-    if (prolonged != turn) {
-      open.forEach(this::overtake);
-      open.clear();
-    }
+    passOpen(prolonged);
     boolean isOld = operation.number == position && insertedAt == 0;
     turn = prolonged == 0 && isOld && position < lastTurn ? position + 1 : prolonged;
     observer =
@@ -159,6 +165,10 @@ final class BranchEnds {
     Optional<Integer> recordedTurn = oldTurn(operation);
     boolean isOwn = operation.starter.equals(live.root.main);
     if (joins(operation)) {
+      boolean isSlow = recordedTurn.isEmpty() && operation.origin.getLagMillis() > PROMPT_MILLIS;
+      if (isSlow && promptTurns.contains(turn)) {
+        passOpen(0); // A plain timeout has overtaken them.
+      }
       Optional<Operation> addition = skipped(recordedTurn.isEmpty());
       Optional<Integer> skippedTurn = addition.map(overtaken::get);
       skippedTurn.ifPresent(this::noteChange);
@@ -228,6 +238,14 @@ final class BranchEnds {
     return thread.equals(live.root.main)
         || live.substitutions.parents.contains(thread)
         || (site != 0 && !sites.contains(site));
+  }
+
+  private void passOpen(int next) {
+    if (next != turn) {
+      open.forEach(this::overtake);
+      open.clear();
+      turn = next;
+    }
   }
 
   private void overtake(Operation addition) {

@@ -136,7 +136,8 @@ final class SubstitutionGuard {
     update();
     List<String> words = outerWords(effect.key);
     for (RecordedEffect recorded : unreached) {
-      if (Collections.disjoint(words, outerWords(recorded.getKey()))) {
+      if (recorded.getOrigin().getSite() == 0
+          || Collections.disjoint(words, outerWords(recorded.getKey()))) {
         continue;
       }
       if (precedesJoin(recorded)) {
