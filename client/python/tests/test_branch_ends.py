@@ -7,6 +7,7 @@ import threading
 import time
 from collections import Counter
 from concurrent import futures
+from contextvars import copy_context
 from dataclasses import dataclass
 
 import pytest
@@ -321,6 +322,54 @@ async def test_a_new_loop_at_the_end_can_poll_another_branch(app):
     assert len(passes) <= 5
 
 
+async def test_an_addition_with_an_unstable_key_does_not_replay_for_ever(app):
+    passes = []
+
+    @app.task(backoff=0)
+    async def buy(run: Run):
+        passes.append(run.attempt)
+
+        async def item(n):
+            await run.step(f"price-{n}", asyncio.sleep, n / 5)
+            if run.attempt > 1 and not n:
+                await run.step(f"log-{len(passes)}", int)
+
+        await asyncio.gather(item(0), item(1))
+        await run.effect("pay", lambda _: None)
+        if run.attempt == 1:
+            raise RetryAfter(0)
+
+    async with app.worker(cached_runs=0):
+        await (await buy.submit()).result(timeout=30)
+    assert len(passes) <= 5
+
+
+async def test_a_wait_behind_a_limiter_is_not_taken_for_an_addition(app):
+    paid = []
+
+    @app.task(backoff=0)
+    async def buy(run: Run):
+        winners, permits = [], asyncio.Semaphore(run.attempt - 1)
+
+        async def quote(name):
+            await run.step(f"login-{name}", asyncio.sleep, 0.2 * (name == "bob"))
+            if name == "ann":
+                async with permits:
+                    await run.sleep("cool", 0.1)
+            winners.append(name)
+            if winners == [name]:
+                await run.effect(f"pay-{name}", lambda _: paid.append(name))
+            if run.attempt == 1:
+                raise RetryAfter(0)
+
+        await asyncio.gather(quote("ann"), quote("bob"))
+        await run.effect("close", lambda _: None)
+
+    async with app.worker(cached_runs=0):
+        await buy.call()
+    assert paid == ["bob"]
+
+
 @pytest.mark.parametrize("is_plain", [True, False])
 @pytest.mark.parametrize("cancels", [True, False])
 async def test_an_old_loser_is_not_taken_for_an_addition(app, cancels, is_plain):
@@ -346,6 +395,37 @@ async def test_an_old_loser_is_not_taken_for_an_addition(app, cancels, is_plain)
     async with app.worker(cached_runs=0):
         await buy.call()
     assert acted == ["refund", "close", "notify", "log"]
+
+
+@pytest.mark.filterwarnings("ignore::pytest.PytestUnhandledThreadExceptionWarning")
+async def test_threads_with_the_handlers_context_pay_one_winner(app):
+    paid = []
+
+    @app.task(backoff=0)
+    def buy(run: SyncRun):
+        lock, has_won = threading.Lock(), threading.Event()
+
+        def work(name):
+            if (name == "ann") != (run.attempt == 1):
+                has_won.wait()
+            if lock.acquire(blocking=False):
+                has_won.set()
+                run.effect(f"pay-{name}", lambda _: paid.append(name))
+
+        threads = [
+            threading.Thread(target=work, args=[name], context=copy_context())
+            for name in ("ann", "bob")
+        ]
+        for action in threading.Thread.start, threading.Thread.join:
+            list(map(action, threads))
+        run.effect("close", lambda _: None)
+        if run.attempt == 1:
+            raise RetryAfter(0)
+
+    async with app.worker(cached_runs=0):
+        with pytest.raises(RunFailed, match=REJECTED):
+            await buy.call()
+    assert paid == ["ann"]
 
 
 def test_a_rejected_run_resumes_behind_a_marker(app):

@@ -95,6 +95,23 @@ async function rounds(submit: Submit, hasOneKey: boolean) {
 }
 
 cases(0, {
+  async "a wait behind a limiter is not taken for an addition"({ call }) {
+    const paid: string[] = [];
+    await call(async (run) => {
+      const [winners, permit] = [[] as string[], gate()];
+      if (run.attempt > 1) permit.open();
+      const quote = async (name: string) => {
+        await run.step(`login-${name}`, () => setTimeout(name === "bob" ? 200 : 0));
+        if (name === "ann") await permit.opened.then(() => run.sleep("cool", "100ms"));
+        if (winners.push(name) === 1) await run.effect(`pay-${name}`, () => paid.push(name));
+        replay(run);
+      };
+      await Promise.all(["ann", "bob"].map(quote));
+      await run.effect("close", () => 1);
+    });
+    assert.deepEqual(paid, ["bob"]);
+  },
+
   async "long: Promise.all keeps the order in which its branches ended"({ call }) {
     const paid: string[] = [];
     await call(async (run) => {

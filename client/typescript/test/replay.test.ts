@@ -61,6 +61,13 @@ async function record(
 }
 
 cases(1000, {
+  async "long: an addition at the end of a branch"(fixture) {
+    const slow = (run: Run) => run.step("b", () => sleep(200));
+    const expect = await record(fixture, inOrder(together(step("a"), slow), effect("pay")));
+    const changed = together(inOrder(step("a"), effect("x")), slow);
+    await expect(inOrder(changed, effect("pay")), "ADDED x");
+  },
+
   async "changes to a waiting run"(fixture) {
     const [a, b] = [effect("a"), step("b")];
     const expect = await record(fixture, inOrder(a, b, wait), (handle) =>

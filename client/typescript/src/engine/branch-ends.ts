@@ -8,8 +8,9 @@ import type { Entry, History } from "./history.js";
 import type { Ticket } from "./order.js";
 
 const { EFFECT, CHILD } = pb.EntryKind;
-/** Followed by the outcome number of an addition that comes first in the turn in which it begins. */
+/** Followed by the outcome number of an addition that comes first in its turn, and by that turn. */
 const FIRST = "caxton-first-";
+const MARKER = /^caxton-first-(\d+)-(\d+)$/;
 /** A loop that polls another branch would otherwise grow in every replay. */
 const FIRSTS_PER_TURN_MAX = 3;
 
@@ -34,11 +35,12 @@ export class BranchEnds {
   /** Those among the latter in whose turn an entry was missing, and the waits among the rest. */
   readonly #due = new Set<Ticket>();
   readonly #waits = new Set<Ticket>();
-  /** The outcome numbers of the overtaken additions that have ended. */
-  readonly #late: number[] = [];
-  /** Those that the code has then joined, and how many of each turn come first already. */
-  readonly #joined: number[] = [];
-  readonly #firsts = new Map<number, number>();
+  /** The markers for the overtaken additions that have ended, before and after a join. */
+  readonly #late: string[] = [];
+  readonly #joined: string[] = [];
+  readonly #firsts = new Set<number>();
+  readonly #firstsByTurn = new Map<number, number>();
+  readonly #unreached: Set<string>;
   #isLate = false;
   /** The last outcome was late, and the code may have been waiting for its branch. */
   #mayJoin = false;
@@ -60,21 +62,29 @@ export class BranchEnds {
     );
     for (const { origin } of this.#old) this.#count(origin.turn, 1);
     this.#lastTurn = this.#old.at(-1)?.origin.turn ?? 0;
+    this.#unreached = new Set(this.#old.map(({ key }) => key));
+    for (const key of history.entries.keys()) {
+      const [, outcome, turn] = MARKER.exec(key)?.map(Number) ?? [];
+      if (!outcome || !turn) continue;
+      this.#firsts.add(outcome);
+      this.#firstsByTurn.set(turn, (this.#firstsByTurn.get(turn) ?? 0) + 1);
+    }
   }
 
   comesFirst(outcome: number): boolean {
-    return this.history.entries.has(FIRST + outcome);
+    return this.#firsts.has(outcome);
   }
 
   delivered(ticket: Ticket, position: number, isAlone: boolean): void {
     const late = this.#overtaken.get(ticket);
     for (const each of [this.#overtaken, this.#due, this.#waits]) each.delete(ticket);
-    // Otherwise an earlier pass has observed it in this order, and has acted on that.
-    this.#isLate = Boolean(late) && ticket.origin.insertedAt >= this.#lastTurn;
+    // Otherwise an earlier pass has acted on this order, or it agrees with the whole history.
+    const isFresh = ticket.origin.insertedAt >= this.#lastTurn && this.#unreached.size > 0;
+    this.#isLate = Boolean(late) && isFresh;
     const turn = late ?? (this.#open.delete(ticket) ? this.#turn : 0);
-    const firsts = this.#firsts.get(turn) ?? 0;
-    if (turn && this.comesFirst(ticket.number!)) this.#firsts.set(turn, firsts + 1);
-    else if (this.#isLate && firsts < FIRSTS_PER_TURN_MAX) this.#late.push(ticket.number!);
+    const hasRoom = (this.#firstsByTurn.get(turn) ?? 0) < FIRSTS_PER_TURN_MAX;
+    if (this.#isLate && hasRoom && !this.comesFirst(ticket.number!))
+      this.#late.push(`${FIRST}${ticket.number}-${turn}`);
     if (turn !== this.#turn) {
       for (const each of this.#open) this.#overtake(each);
       this.#open.clear();
@@ -101,23 +111,19 @@ export class BranchEnds {
     if (!turn) return [];
     const joins = this.#mayJoin && !this.#skipped(false);
     // While the code keeps to its history, one replay can serve all rounds of a loop.
-    const canWait = turn < this.#lastTurn && (turn === position + 1 || !joins);
+    const mayDefer = turn < this.#lastTurn && (turn === position + 1 || !joins);
     if (joins) this.#join();
-    return canWait ? [] : this.#markers();
+    return mayDefer ? [] : this.#joined;
   }
 
   /** Any other new operation may be the next part of an addition. */
   markersBeforeCall(call: Ticket): string[] {
     if (this.#followers.has(call)) this.#join();
-    return this.#markers();
+    return this.#joined;
   }
 
   #join(): void {
-    for (const number of this.#late.splice(0)) this.#joined.push(number);
-  }
-
-  #markers(): string[] {
-    return this.#joined.map((number) => FIRST + number);
+    for (const marker of this.#late.splice(0)) this.#joined.push(marker);
   }
 
   /** Returns the addition without which the code has reached a recorded operation. */
@@ -136,6 +142,7 @@ export class BranchEnds {
     }
     if (entry) {
       this.#count(entry.origin.turn, -1);
+      this.#unreached.delete(ticket.key);
       this.#turn = 0;
       this.#open.clear();
     } else if (this.#turn && this.#isLate) this.#overtake(ticket);

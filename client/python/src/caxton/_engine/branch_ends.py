@@ -5,6 +5,7 @@ branches should wait for it. That shows only when the code joins the branches.
 """
 
 import itertools
+import re
 from collections import Counter
 from collections.abc import Iterable
 from typing import TYPE_CHECKING
@@ -17,8 +18,9 @@ from caxton.errors import FinalFailure
 if TYPE_CHECKING:
     from caxton._engine.order import Ticket
 
-# Followed by the outcome number of an addition that comes first in the turn in which it begins.
+# Followed by the outcome number of an addition that comes first in its turn, and by that turn.
 _FIRST = "caxton-first-"
+_MARKER = re.compile(rf"{_FIRST}(\d+)-(\d+)")
 # A loop that polls another branch would otherwise grow in every replay.
 _FIRSTS_PER_TURN_MAX = 3
 # Code that begins an operation later than this may have waited for a plain timeout.
@@ -33,10 +35,19 @@ def overtaken(problem: str) -> FinalFailure:
     )
 
 
+def _is_replayed(entry: Message) -> bool:
+    """Whether the old code has begun it, and every replay of that code would."""
+    return not (entry.origin.inserted_at or entry.origin.owner or "caxton-" in entry.key)
+
+
 class BranchEnds:
     def __init__(self, history: History, expected: Iterable[Message]) -> None:
         self._history = history
-        self._old = [e for e in expected if not e.origin.inserted_at and "caxton-" not in e.key]
+        self._old = [each for each in expected if _is_replayed(each)]
+        self._unreached = {each.key for each in self._old}
+        markers = [match.groups() for match in map(_MARKER.fullmatch, history.entries) if match]
+        self._firsts = {int(outcome) for outcome, _ in markers}
+        self._firsts_by_turn = Counter(int(turn) for _, turn in markers)
         # How many entries of each turn the code has yet to begin.
         self._missing = Counter(each.origin.turn for each in self._old)
         self._prompt = {e.origin.turn for e in self._old if e.origin.lag_millis <= _PROMPT_MILLIS}
@@ -49,11 +60,9 @@ class BranchEnds:
         # Those among the latter in whose turn an entry was missing, and the waits among the rest.
         self._due: dict[Ticket, int] = {}
         self._waits: dict[Ticket, int] = {}
-        # The outcome numbers of the overtaken additions that have ended.
-        self._late: list[int] = []
-        # Those that the code has then joined, and how many of each turn come first already.
-        self._joined: list[int] = []
-        self._firsts = Counter[int]()
+        # The markers for the overtaken additions that have ended, before and after a join.
+        self._late: list[str] = []
+        self._joined: list[str] = []
         # The branch and the thread that have observed the last outcome, and whether it was late.
         self._observer, self._thread, self._is_late = 0, 0, False
         # The branches that have gone on in another order, and the turn in which that began.
@@ -61,20 +70,20 @@ class BranchEnds:
         self._changed_turn = 0
 
     def comes_first(self, outcome: int) -> bool:
-        return f"{_FIRST}{outcome}" in self._history.entries
+        return outcome in self._firsts
 
     def delivered(self, ticket: Ticket, position: int) -> None:
         assert ticket.number is not None
         late = self._overtaken.pop(ticket, 0)
         self._due.pop(ticket, None)
         self._waits.pop(ticket, None)
-        # Otherwise an earlier pass has observed it in this order, and has acted on that.
-        self._is_late = bool(late) and ticket.origin.inserted_at >= self._last_turn
+        # Otherwise an earlier pass has acted on this order, or it agrees with the whole history.
+        is_fresh = ticket.origin.inserted_at >= self._last_turn and bool(self._unreached)
+        self._is_late = bool(late) and is_fresh
         turn = late or self._open.pop(ticket, 0)
-        if turn and self.comes_first(ticket.number):
-            self._firsts[turn] += 1
-        elif self._is_late and self._firsts[turn] < _FIRSTS_PER_TURN_MAX:
-            self._late.append(ticket.number)
+        has_room = self._firsts_by_turn[turn] < _FIRSTS_PER_TURN_MAX
+        if self._is_late and has_room and not self.comes_first(ticket.number):
+            self._late.append(f"{_FIRST}{ticket.number}-{turn}")
         self._pass_open(turn)
         is_old = ticket.number == position and not ticket.origin.inserted_at
         self._turn = turn or (position + 1 if is_old and position < self._last_turn else 0)
@@ -90,10 +99,10 @@ class BranchEnds:
             self._late.clear()
         # While the code keeps to its history, one replay can serve all rounds of a loop.
         if turn := self._old_turn(key):
-            can_wait = turn < self._last_turn and (turn == position + 1 or not joins)
+            may_defer = turn < self._last_turn and (turn == position + 1 or not joins)
         else:
-            can_wait = bool(branch and self._turn) and not joins
-        return [] if can_wait else [f"{_FIRST}{number}" for number in self._joined]
+            may_defer = bool(branch and self._turn) and not joins
+        return [] if may_defer else self._joined
 
     def began(self, ticket: Ticket) -> str:
         """Returns the addition without which the code has reached a recorded operation."""
@@ -110,6 +119,7 @@ class BranchEnds:
                 self._clear()
         if old_turn:
             self._missing[old_turn] -= 1
+            self._unreached.discard(ticket.key)
             self._turn = 0
             self._open.clear()
         # Another thread may only have started late.

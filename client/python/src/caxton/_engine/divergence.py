@@ -29,6 +29,8 @@ _replayed_again: deque[str] = deque(maxlen=10_000)
 
 
 class DivergenceGuard:
+    restores_ends = True
+
     def __init__(self, scheduler: Scheduler, task_id: str) -> None:
         self._scheduler, self._task_id = scheduler, task_id
         self._root, self._history = scheduler.root, scheduler.root.history
@@ -138,7 +140,7 @@ class DivergenceGuard:
 
     def restore_ends(self, key: str) -> None:
         """Starts the replay again if the code has joined branches that ended in another order."""
-        root, ends = self._root, self._ends_for(key)
+        root, ends = self._root, self.restores_ends and self._ends_for(key)
         if ends and (markers := ends.take_markers(key, root.branch(), root.queue.position)):
             for marker in markers:
                 record_passed(self._scheduler.exchange, marker, 0)

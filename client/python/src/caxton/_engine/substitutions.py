@@ -53,7 +53,8 @@ class SubstitutionGuard:
         """Returns the problem if an earlier pass finished its threads without this new effect."""
         unreached = self._update()
         reached, join, words = self._history.reached, self._last_join, outer_words(effect.key)
-        for recorded in (e for e in unreached if e.origin.site and words & outer_words(e.key)):
+        of_threads = (e for e in unreached if e.origin.site or not e.origin.after_threads)
+        for recorded in (each for each in of_threads if words & outer_words(each.key)):
             if join and join.key not in reached and 0 < recorded.outcome < join.origin.turn:
                 return f"{_describe(recorded.key, effect.key)}. {_ADVICE}"
             if not self._inserted:

@@ -63,6 +63,8 @@ class OfflineRun(Invocation):
         )
         super().__init__(agent, pb.RunItem(task_id=grant.task_id), grant, _Caching())
         self.may_continue = True
+        # A restart would hide the additions that this pass has to report.
+        self.divergence.restores_ends = False
         self.completed: bool = run.task.state == pb.TASK_STATE_COMPLETED
         self.recorded = {entry.key: entry for entry in recorded}
         self.begun: dict[str, Operation] = {}

@@ -16,6 +16,7 @@ import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -162,6 +163,47 @@ class BranchEndsTest extends WorkflowTestBase {
       assertThat(rejected).hasMessageContaining("in place of the recorded");
     }
     assertThat(calls).containsExactly("ship-order");
+  }
+
+  @Test
+  void shouldNotTakeAWaitBehindALimiterForAnAddition() throws Exception {
+    RunHandle<String> handle =
+        start(
+            (run, input) -> {
+              var permits = new Semaphore(run.task().attempt() - 1);
+              var hasLoggedIn = new CompletableFuture<String>();
+              var winner = new CompletableFuture<String>();
+              Consumer<String> finish =
+                  name -> {
+                    if (winner.complete(name)) {
+                      run.effect("pay-" + name, String.class, call -> note(name));
+                    }
+                  };
+              try (ExecutorService pool = Executors.newVirtualThreadPerTaskExecutor()) {
+                Future<String> ann =
+                    pool.submit(
+                        () -> {
+                          hasLoggedIn.complete(run.step("login-ann", String.class, () -> ""));
+                          permits.acquire();
+                          add(run, "date", "cool");
+                          finish.accept("ann");
+                          return "";
+                        });
+                pool.submit(
+                        () ->
+                            finish.accept(
+                                run.step(
+                                    "login-bob", String.class, () -> hasLoggedIn.get() + "bob")))
+                    .get();
+                if (run.task().attempt() == 1) {
+                  ann.cancel(true);
+                }
+              }
+              replayOnce(run);
+              return run.effect("close", String.class, call -> "");
+            });
+    handle.result(WAIT);
+    assertThat(calls).containsExactly("bob");
   }
 
   private static String within(Future<String> job, String fallback) throws Exception {

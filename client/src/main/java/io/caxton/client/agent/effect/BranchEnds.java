@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -24,9 +26,11 @@ import java.util.stream.Stream;
  */
 final class BranchEnds {
   /**
-   * Followed by the outcome number of an addition that comes first in the turn in which it begins.
+   * Followed by the outcome number of an addition that comes first in its turn, and by that turn.
    */
   private static final String FIRST = "caxton-first-";
+
+  private static final Pattern MARKER = Pattern.compile(FIRST + "(\\d{1,9})-(\\d{1,9})");
 
   /** A loop that polls another thread would otherwise grow in every replay. */
   private static final int FIRSTS_PER_TURN_MAX = 3;
@@ -58,14 +62,13 @@ final class BranchEnds {
   /** The waits among the other overtaken additions. */
   private final Set<Operation> waits = new LinkedHashSet<>();
 
-  /** The outcome numbers of the overtaken additions that have ended. */
-  private final List<Integer> late = new ArrayList<>();
+  /** The markers for the overtaken additions that have ended, before and after a join. */
+  private final List<String> late = new ArrayList<>();
 
-  /** Those that the code has then joined. */
-  private final List<Integer> joined = new ArrayList<>();
-
-  /** The turns of the additions that come first already. */
-  private final Multiset<Integer> firsts = HashMultiset.create();
+  private final List<String> joined = new ArrayList<>();
+  private final Set<Integer> firsts = new HashSet<>();
+  private final Multiset<Integer> firstTurns = HashMultiset.create();
+  private final Set<String> unreached = new HashSet<>();
 
   /** The thread that has observed the last outcome. */
   private Thread observer;
@@ -82,11 +85,11 @@ final class BranchEnds {
     live = scope.live;
     history = live.history;
     if (scope.isRoot()) {
-      history.begunIn("").stream()
-          .filter(each -> isOld(each) && !each.getKey().contains("caxton-"))
-          .forEach(old::add);
+      history.begunIn("").stream().filter(BranchEnds::isReplayed).forEach(old::add);
+      history.entries.keySet().forEach(this::learnMarker);
     }
     for (RecordedEffect each : old) {
+      unreached.add(each.getKey());
       missing.add(each.getOrigin().getTurn());
       if (each.getOrigin().getLagMillis() <= PROMPT_MILLIS) {
         promptTurns.add(each.getOrigin().getTurn());
@@ -99,8 +102,21 @@ final class BranchEnds {
     return entry.getOrigin().getTurn() > 0 && entry.getOrigin().getInsertedAt() == 0;
   }
 
+  /** Whether the old code has begun it, and every replay of that code would. */
+  private static boolean isReplayed(RecordedEffect entry) {
+    return isOld(entry) && entry.getOrigin().getOwner() == 0 && !entry.getKey().contains("caxton-");
+  }
+
+  private void learnMarker(String key) {
+    Matcher marker = MARKER.matcher(key);
+    if (marker.matches()) {
+      firsts.add(Integer.valueOf(marker.group(1)));
+      firstTurns.add(Integer.valueOf(marker.group(2)));
+    }
+  }
+
   boolean comesFirst(int outcome) {
-    return lastTurn > 0 && history.entries.containsKey(FIRST + outcome);
+    return firsts.contains(outcome);
   }
 
   void delivered(Operation operation, int position) {
@@ -111,13 +127,12 @@ final class BranchEnds {
     due.remove(operation);
     waits.remove(operation);
     int insertedAt = operation.origin.getInsertedAt();
-    // Otherwise an earlier pass has observed it in this order, and has acted on that.
-    isLate = lateTurn != null && insertedAt >= lastTurn;
+    // Otherwise an earlier pass has acted on this order, or it agrees with the whole history.
+    isLate = lateTurn != null && insertedAt >= lastTurn && !unreached.isEmpty();
     int prolonged = lateTurn != null ? lateTurn : open.remove(operation) ? turn : 0;
-    if (prolonged > 0 && comesFirst(operation.number)) {
-      firsts.add(prolonged);
-    } else if (isLate && firsts.count(prolonged) < FIRSTS_PER_TURN_MAX) {
-      late.add(operation.number);
+    boolean hasRoom = firstTurns.count(prolonged) < FIRSTS_PER_TURN_MAX;
+    if (isLate && hasRoom && !comesFirst(operation.number)) {
+      late.add(FIRST + operation.number + "-" + prolonged);
     }
     passOpen(prolonged);
     boolean isOld = operation.number == position && insertedAt == 0;
@@ -139,12 +154,12 @@ final class BranchEnds {
     }
     // While the code keeps to its history, one replay can serve all rounds of a loop.
     int next = operation.scope.queue().position + 1;
-    boolean canWait =
+    boolean mayDefer =
         oldTurn(operation)
             .map(recorded -> recorded < lastTurn && (recorded == next || !joins))
             .orElse(turn > 0 && !joins && !operation.starter.equals(live.root.main));
-    if (!canWait) {
-      joined.forEach(number -> new VersionMarkers(live).record(FIRST + number, 0));
+    if (!mayDefer) {
+      joined.forEach(key -> new VersionMarkers(live).record(key, 0));
       joined.clear();
       live.replayRequested = true;
       String problem = "new code has changed the order in which threads end";
@@ -184,6 +199,7 @@ final class BranchEnds {
     sites.add(operation.origin.getSite());
     if (recordedTurn.isPresent()) {
       missing.remove(recordedTurn.get());
+      unreached.remove(operation.key);
       turn = 0;
       open.clear();
     } else if (turn > 0 && !isOwn && operation.starter.equals(observer)) {
